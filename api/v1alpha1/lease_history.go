@@ -166,7 +166,7 @@ type RenewalGap struct {
 	// duration is how long it took until the holder renewed, or could have.
 	// +required
 	Duration metav1.Duration `json:"duration"`
-	// reason has the values of endReason.
+	// reason has the values of endReason, or is Unseen if no coordinator saw whether the holder renewed in that time.
 	// +required
 	Reason string `json:"reason"`
 }
@@ -206,6 +206,9 @@ const (
 	// EndUnknown says that no coordinator saw enough to tell.
 	EndUnknown = "Unknown"
 )
+
+// GapUnseen is the reason of a RenewalGap in which the coordinator was cut off, so that the holder may have renewed after all.
+const GapUnseen = "Unseen"
 
 // LeaseHistoryList is a list of LeaseHistories.
 //

@@ -116,6 +116,7 @@ func TestPluginOnDumps(t *testing.T) {
 		{"report_since.txt", "steady", "report --since yesterday"},
 		{"report_finished.txt", "../plugin/finished", "report --now=2026-03-09T10:00:00Z"},
 		{"report_stranded.txt", "../plugin/stranded", "report --now=2026-03-02T09:01:00Z"},
+		{"report_empty.txt", "../plugin/empty", "report"},
 		{"report_without_histories.txt", "steady", "report"},
 		{"drain.json", "steady", "drain n1 --allow-skew -o json"},
 		{"handoff_refused.json", "ineligible", "handoff kube-controller-manager --to n1 -o json"},

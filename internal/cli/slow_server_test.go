@@ -251,6 +251,8 @@ func (s *slowServer) answer(r *http.Request) any {
 		items = append(items, o)
 	}
 	switch {
+	case resource == "namespaces" && name != "missing":
+		return metav1.TypeMeta{APIVersion: apiVersion, Kind: "Namespace"}
 	case name != "" && len(items) == 0:
 		return apierrors.NewNotFound(schema.GroupResource{Resource: resource}, name)
 	case name != "":
@@ -295,7 +297,7 @@ func (s *slowServer) run(t *testing.T, commandLine string) commandResult {
 	streams, cluster := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}, slowCluster{Kubeconfig(), s}
 	root := &cobra.Command{Use: "plugin"}
 	root.AddCommand(NewDoctor(streams, cluster), NewList(streams, cluster), NewExplain(streams, cluster), NewDrain(streams, cluster), NewReport(streams, cluster))
-	root.AddCommand(NewHandoff(streams, cluster), NewPause(streams, cluster), adopt.NewCommand(streams, cluster), adopt.NewUndoCommand(streams, cluster))
+	root.AddCommand(NewStatus(streams, cluster), NewHandoff(streams, cluster), NewPause(streams, cluster), adopt.NewCommand(streams, cluster), adopt.NewUndoCommand(streams, cluster))
 	began := time.Now()
 	code := Execute(t.Context(), root, streams, append(strings.Fields(commandLine), "--kubeconfig=/dev/null", "--server=http://127.0.0.1:1"))
 	return commandResult{code, stdout.String(), stderr.String(), time.Since(began)}

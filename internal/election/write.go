@@ -106,9 +106,11 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 	c.Asked = d.Reason == ReasonReleased && observed.origins.presentAsked
 	c.When.Time = e.Now
 	lastWriteSeen := e.Now.Add(-e.VacantFor)
-	if observed.Claim.Holder == "" && e.lease.Renewed != 0 && !observed.Claim.Seen.IsZero() {
-		// No election is due while no candidate can lead, but nobody leads either.
-		lastWriteSeen = observed.Claim.Seen
+	// No election is due while no candidate can lead, but nobody leads either.
+	if observed.ReleasedBy() != "" {
+		lastWriteSeen = observed.LastRelease.At
+	} else if e.lease.Renewed != 0 && e.lease.Renewed.Time().Before(observed.Since) {
+		lastWriteSeen = observed.Since
 	}
 	c.Leaderless.Duration = e.Now.Sub(lastWriteSeen)
 	if observed.Claim.Holder != "" {

@@ -367,3 +367,26 @@ func TestEndWhileTakingUp(t *testing.T) {
 		})
 	}
 }
+
+// The in-tree coordinator prefers the older object, so a replica that has failed comes back as the youngest, unless that loses a mark.
+func TestRestartAfterAFailure(t *testing.T) {
+	for _, isMarked := range []bool{false, true} {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+			a := leading(t, api, "a")
+			a.quit <- errors.New("no disk")
+			_ = a.ended()
+			if isMarked {
+				api.Edit(candidateResource, "a", func(o fakeapi.Object) { child(meta(o), "annotations")[v1alpha1.PriorityAnnotation] = "10" })
+			}
+			before := meta(api.Get(candidateResource, "a"))["uid"]
+			a = join(t, api, "a")
+			pass(time.Second)
+			if after := meta(api.Get(candidateResource, "a")); stateOf(api, "a") != "stands" || (after["uid"] == before) != isMarked {
+				t.Errorf("marked: %t; the object %v has become %v", isMarked, before, after)
+			}
+			if err := a.end(); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}

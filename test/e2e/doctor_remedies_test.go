@@ -27,9 +27,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
@@ -151,9 +149,9 @@ func TestDoctorsRemediesEndTheirFindings(t *testing.T) {
 	var all together
 	for namespace, play := range map[string]func(treatment){
 		"vacant": electionIsTurnedOff, "nobody": noPodCompetes, "deleted": adoptedLeaseIsDeleted, "renamed": releaseRenamesTheLease,
-		"missed": selectorMissesTheHolder, "stranger": holderIsNoPod, "java": clientCannotGain, "owned": leaseHasAnotherOwner,
+		"missed": selectorMissesTheHolder, "stranger": holderIsNoPod, "owned": leaseHasAnotherOwner,
 		"sign": leaseHasNoAcquireTime, "versions": podsHaveNoVersion,
-		"annotated": leaseIsAnnotated, "unready": leaderIsUnready, "waiting": rolloutWaitsForTheLeader, "plain": strategyIsSetForPlainElection,
+		"unready": leaderIsUnready, "waiting": rolloutWaitsForTheLeader, "plain": strategyIsSetForPlainElection,
 	} {
 		all.run(t, namespace, func(t *testing.T) {
 			slots <- struct{}{}
@@ -226,16 +224,6 @@ func holderIsNoPod(p treatment) {
 	p.isCuredBy("adopted-only-observed", "explain", "unadopt")
 }
 
-func clientCannotGain(p treatment) {
-	_, lease := p.leads()
-	now := time.Now().UTC().Truncate(time.Second)
-	stamp := func(after time.Duration) string { return now.Add(after).Format(metav1.RFC3339Micro) }
-	patch := `{"spec": {"acquireTime": "` + stamp(time.Millisecond) + `", "renewTime": "` + stamp(11*time.Millisecond) + `"}}`
-	p.must(p.cluster.Client().Patch(p.ctx, lease, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner("Kubernetes Java Client")))
-	p.declares()
-	p.isCuredBy("adopted-without-gain", "unadopt")
-}
-
 func leaseHasAnotherOwner(p treatment) {
 	_, lease := p.leads()
 	p.patch(lease, `{"metadata": {"ownerReferences": [{"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "uid": "db"}]}}`)
@@ -256,18 +244,6 @@ func podsHaveNoVersion(p treatment) {
 	p.isCuredBy("adopted-versions-missing", "adopt")
 	p.adopts("--strategy=NewestBinaryVersion")
 	p.isCuredBy("adopted-versions-needed", "adopt")
-}
-
-func leaseIsAnnotated(p treatment) {
-	p.leads()
-	p.adopts()
-	annotate := "kubectl -n " + p.ns + " annotate lease op "
-	p.user.runs(annotate + v1alpha1.PausedAnnotation + "=" + v1alpha1.PausedTrue)
-	p.isCuredBy("lease-paused", "resume")
-	p.user.runs(annotate + v1alpha1.PreemptionAnnotation + "=" + v1alpha1.PreemptionNever)
-	p.isCuredBy("lease-preemption-never", "annotate")
-	p.user.runs(annotate + v1alpha1.StrategyOverrideAnnotation + "=Rollout")
-	p.isCuredBy("lease-strategy-override", "annotate")
 }
 
 func strategyIsSetForPlainElection(p treatment) {

@@ -66,7 +66,8 @@ func TestDoctorOnWorkloadsWithoutPods(t *testing.T) {
 	for _, wanted := range []string{"DaemonSet daemons wants 3", "Deployment deployed wants 1", "StatefulSet stateful wants 1", "ReplicaSet replicated wants 1"} {
 		d.has("leaders", "lease-vacant", checks.Error, wanted)
 	}
-	d.has("leaders", "lease-idle", checks.Note, "/zero")
-	d.has("leaders", "lease-idle", checks.Note, "/gone")
+	for name, state := range map[string]string{"zero": "Idle", "gone": "Idle", "deployed": "Vacant"} {
+		a.prints(0, `"state": "`+state+`"`, "list", "-n", a.ns, name, "-o=json")
+	}
 	newExaminee(a, framework.ReaderUser).examine("--watch=0").has("leaders", "workloads-not-read", checks.Note, "/deployed", "forbidden")
 }

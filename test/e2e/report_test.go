@@ -94,6 +94,7 @@ type reportedTotal struct {
 	Changes, UnknownGaps            int
 	Causes                          map[string]int
 	LeaderlessSeconds, PlainSeconds float64
+	AdoptedSeconds                  float64
 }
 
 // report returns the total once the history has that many changes.
@@ -165,5 +166,10 @@ func TestDryRunRecordsGaps(t *testing.T) {
 	if l := e.get(); total.PlainSeconds != total.LeaderlessSeconds || len(l.Annotations) > 0 {
 		t.Errorf("a dry run has gained or written something: %+v, %v", total, l.Annotations)
 	}
+	if total.AdoptedSeconds <= 0 || total.AdoptedSeconds > total.LeaderlessSeconds/2 {
+		t.Errorf("adoption would gain too little: %+v", total)
+	}
+	a.prints(0, "the dry run has measured", "adopt", "--all", "-n", a.ns, "--yes")
+	a.waitPolicy("orders", v1alpha1.PolicyDryRun, "dry run")
 	a.prints(0, "dry run (changes no Lease)", "status")
 }

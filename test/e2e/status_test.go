@@ -50,7 +50,10 @@ func TestStatus(t *testing.T) {
 	}
 
 	f.patch(lease, `{"spec": {"holderIdentity": ""}}`)
-	f.prints(4, "No leader: "+f.ns+"/web", "status")
+	f.eventually("the election to be overdue", func() bool { code, _ := f.node.Leasectl(f.ctx, "status"); return code == 4 })
+	f.prints(4, "No leader: "+f.ns+"/web", "status", "--wait=1s")
+	f.prints(4, `namespace "shpo" does not exist`, "status", "-n", "shpo")
+	f.prints(3, `namespace "shpo" does not exist`, "undrain", "-n", "shpo", quietNode, "--yes")
 	f.prints(0, "0 coordinated in namespace default", "status", "-n", "default")
 	f.must(f.coordinator.Stop(f.ctx))
 	f.prints(4, "Coordinator: none is active", "status", "-n", "default")

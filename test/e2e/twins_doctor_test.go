@@ -18,6 +18,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -33,6 +34,8 @@ type twinVerdict struct {
 	down bool
 	// findings are about the twin's namespace. The other twins share the cluster, so the exit code says nothing about this one.
 	findings []checks.Finding
+	// listed is what list and explain said during an outage.
+	listed string
 }
 
 // fails leaves out warnings, since a recent crash rightly causes some.
@@ -77,7 +80,9 @@ func (w *twin) examineOutage(ctx context.Context) (twinVerdict, error) {
 			worked = now.at
 		} else if now.at.Sub(worked) > leaseDuration+slack {
 			findings, err := w.askDoctor(context.WithoutCancel(ctx))
-			return twinVerdict{down: w.latestSample().working == nil, findings: findings}, err
+			_, listed := w.cluster.Nodes[0].Leasectl(context.WithoutCancel(ctx), "explain", "--namespace="+w.namespace)
+			_, state := w.cluster.Nodes[0].Leasectl(context.WithoutCancel(ctx), "list", "--namespace="+w.namespace)
+			return twinVerdict{down: w.latestSample().working == nil, findings: findings, listed: state + listed}, err
 		}
 	}
 	return twinVerdict{}, nil
@@ -87,8 +92,10 @@ func doctorExplainsAnOutage(t *testing.T, c twinCell) {
 	explains := func(f checks.Finding) bool {
 		return f.Severity == checks.Error || f.Severity == checks.Warning
 	}
-	if v := c.duringOutage; v.down && !slices.ContainsFunc(v.findings, explains) {
-		t.Errorf("during the outage, doctor found only %+v", v.findings)
+	// An election and a trial ask for no action.
+	isUnderWay := regexp.MustCompile(`\bMoving\b|on trial`).MatchString
+	if v := c.duringOutage; v.down && !slices.ContainsFunc(v.findings, explains) && !isUnderWay(v.listed) {
+		t.Errorf("during the outage, doctor found only %+v\n%s", v.findings, v.listed)
 	}
 }
 

@@ -113,5 +113,8 @@ var gapCauses = map[string]string{
 
 // GapSentence returns a human-readable description of how long a leader did not renew its lease, and why.
 func GapSentence(gap v1alpha1.RenewalGap) string {
+	if gap.Reason == v1alpha1.GapUnseen {
+		return "no coordinator saw whether it renewed for " + gap.Duration.Round(time.Second).String()
+	}
 	return "did not renew for " + gap.Duration.Round(time.Second).String() + ": " + cmp.Or(gapCauses[gap.Reason], gap.Reason)
 }

@@ -89,13 +89,10 @@ func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) (chang
 	return changed
 }
 
-// StoppedBy returns the nodes whose kube-apiserver was shutting down, and no longer is by these new answers.
+// StoppedBy returns the nodes whose kube-apiserver has left the list, and no longer answers.
 func (s *Servers) StoppedBy(answers []Answer) (nodes []string) {
 	for _, d := range s.departures {
-		answer := func(state State) func(Answer) bool {
-			return func(a Answer) bool { return a.Address == d.address && a.State == state }
-		}
-		if d.node != "" && slices.ContainsFunc(s.answers, answer(Stopping)) && slices.ContainsFunc(answers, answer(Unknown)) {
+		if d.node != "" && slices.ContainsFunc(answers, func(a Answer) bool { return a.Address == d.address && a.State == Unknown }) {
 			nodes = append(nodes, d.node)
 		}
 	}

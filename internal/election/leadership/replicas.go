@@ -39,7 +39,10 @@ func (c *leaseCase) isGone(s *election.Standing) bool {
 	}
 	// Check the timestamps too, because the State of a barred or expired candidate does not say whether it answers pings.
 	isExpired := c.Now.Sub(s.Renewed) > c.CandidateTTL
-	isPingUnanswered := s.PingTime.After(s.Renewed) && c.Now.Sub(s.PingTime) > c.ElectionDuration
+	// A ping that is recent in an old vacancy repeats an earlier one.
+	vacantSince := c.VacantSince()
+	isOldVacancy := !vacantSince.IsZero() && s.Renewed.Before(vacantSince) && c.Now.Sub(vacantSince) > c.HolderDuration+2*c.ElectionDuration
+	isPingUnanswered := s.PingTime.After(s.Renewed) && (c.Now.Sub(s.PingTime) > c.ElectionDuration || isOldVacancy)
 	if s.State != election.StateSuspect && !isPingUnanswered && !isExpired {
 		return false
 	}

@@ -59,7 +59,10 @@ func (c *leaseCase) judgeVacancy() Verdict {
 func (c *leaseCase) vacancy() (since time.Time, tolerance time.Duration, what string) {
 	// An election takes a round of pings, and the appointee has to take over. Plain election needs two polls.
 	tolerance = c.ElectionDuration + election.MaxTakeUp
-	if c.IsAdopted() || c.LiveCandidates() == 0 {
+	mayBeAppointed := func(s *election.Standing) bool {
+		return s.State == election.StateAlive || s.State == election.StateRegistered
+	}
+	if c.IsAdopted() || !slices.ContainsFunc(c.replicas, mayBeAppointed) {
 		tolerance = max(2*c.ElectionDuration, c.HolderDuration/2)
 	}
 	isHeld := c.Claim.Holder != "" && c.Claim.Holder != v1alpha1.RevokedHolder

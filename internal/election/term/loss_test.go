@@ -75,9 +75,12 @@ func TestCausesOfOneHolder(t *testing.T) {
 		"a manifest that changes late": {own: pods{mirror("1", 1)}, others: pods{mirror("2", 140)}, want: v1alpha1.EndStoppedRenewing},
 		"a mirror Pod that is deleted": {own: pods{mirror("1", 1)}, others: pods{mirror("2", 1)}, want: v1alpha1.EndStoppedRenewing},
 
-		"an upgraded candidate":  {candidates: candidates{registered("a", "1.36.0", 1), registered("c", "1.37.0", 104)}, want: v1alpha1.EndRolledOut},
-		"a restarted candidate":  {candidates: candidates{registered("a", "1.36.0", 1), registered("c", "1.36.0", 104)}, want: v1alpha1.EndStoppedRenewing},
-		"a candidate that stops": {candidates: candidates{{Name: "a", Ineligible: protocol.Resigning}}, want: v1alpha1.EndShutDown},
+		"an upgraded candidate":            {candidates: candidates{registered("a", "1.36.0", 1), registered("c", "1.37.0", 104)}, want: v1alpha1.EndRolledOut},
+		"a restarted candidate":            {candidates: candidates{registered("a", "1.36.0", 1), registered("c", "1.36.0", 104)}, want: v1alpha1.EndStoppedRenewing},
+		"a candidate that could not renew": {candidates: resigned(protocol.RenewalFailed), want: v1alpha1.EndStoppedRenewing},
+		"a candidate that is unhealthy":    {candidates: resigned(protocol.Unhealthy), want: v1alpha1.EndUnhealthy},
+		"a candidate whose work failed":    {candidates: resigned(protocol.Failed), want: v1alpha1.EndExited},
+		"a candidate that stops":           {candidates: candidates{{Name: "a", Ineligible: protocol.Resigning}}, want: v1alpha1.EndShutDown},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
@@ -326,4 +329,8 @@ func TestUntold(t *testing.T) {
 	if w.renewUntil(w.now+int64(lossRetention.Seconds())+2, w.all()...); len(w.losses(w.subject)) > 0 {
 		t.Errorf("still there: %+v", w.losses(w.subject))
 	}
+}
+
+func resigned(why protocol.Resignation) []*strategy.Candidate {
+	return []*strategy.Candidate{{Name: "a", Ineligible: protocol.Resigning, Annotations: map[string]string{v1alpha1.ResignationAnnotation: string(why)}}}
 }

@@ -16,6 +16,7 @@ package report
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,10 +58,14 @@ func (h History) gaps(now time.Time) (gaps []gap) {
 			began = t.Acquired.Time
 		}
 		for _, missed := range term.Survived(t) {
-			// Through other gaps in its renewals, a leader may have gone on working.
-			if missed.Reason == v1alpha1.EndExited || missed.Reason == v1alpha1.EndOOMKilled || missed.Reason == v1alpha1.EndShutDown {
-				gaps = append(gaps, unaided(missed.Since.Add(missed.Duration.Duration), missed.Duration.Duration))
+			if g := h.interruption(missed); g.length > 0 || g.isUnknown {
+				gaps = append(gaps, g)
 			}
+		}
+		isInterruption := func(missed v1alpha1.RenewalGap) bool { return h.interruption(missed).length > 0 }
+		if all := t.RenewalGaps(); len(all) == v1alpha1.MaxRenewalGaps && !slices.ContainsFunc(all, func(g v1alpha1.RenewalGap) bool { return !isInterruption(g) }) {
+			// The history has no room for further ones.
+			gaps = append(gaps, gap{end: all[len(all)-1].Since.Time, isUnknown: true})
 		}
 		switch {
 		case i+1 < len(h.Terms):
@@ -70,6 +75,33 @@ func (h History) gaps(now time.Time) (gaps []gap) {
 		}
 	}
 	return gaps
+}
+
+// workAfterRenewal returns for how long a leader goes on working when it cannot renew. Only the default timings imply a renew deadline.
+func (h History) workAfterRenewal() time.Duration {
+	if duration := cmp.Or(h.LeaseDuration, protocol.DefaultLeaseDuration); !protocol.ImpliesRenewDeadline(duration) {
+		return duration
+	}
+	return protocol.DefaultLeaseDuration * 2 / 3
+}
+
+// interruption returns the part of a gap in a leader's renewals in which it did not work.
+func (h History) interruption(missed v1alpha1.RenewalGap) gap {
+	length := missed.Duration.Duration
+	end := missed.Since.Add(length)
+	switch missed.Reason {
+	case v1alpha1.GapUnseen:
+		return gap{end: end, isUnknown: true}
+	case v1alpha1.EndExited, v1alpha1.EndOOMKilled, v1alpha1.EndShutDown:
+	case v1alpha1.EndAPIServerUnavailable:
+		length -= h.workAfterRenewal()
+	default:
+		// The leader was down or cut off. A shorter silence may have been no interruption at all.
+		if length <= h.workAfterRenewal() {
+			length = 0
+		}
+	}
+	return unaided(end, length)
 }
 
 // change returns the gap between two terms.
@@ -83,7 +115,15 @@ func (h History) change(former, next v1alpha1.LeaseTerm, at time.Time) gap {
 		LeaseDuration: metav1.Duration{Duration: h.LeaseDuration}, Resumable: former.Holder == former.Pod || former.Holder == former.Node,
 	})
 	idle := ptr.Deref(next.Idle, metav1.Duration{}).Duration
-	g := unaided(at, next.Leaderless.Duration-idle-exit.AfterRenewal.Duration)
+	length := next.Leaderless.Duration - idle - exit.AfterRenewal.Duration
+	if ending := former.RenewalGaps()[len(term.Survived(former)):]; len(ending) > 0 && !next.LeaderlessEstimated && !term.Planned(cause) {
+		// The leader released the lease long after its work had stopped.
+		length += h.interruption(ending[0]).length
+	} else if cause == v1alpha1.EndAPIServerUnavailable && next.Reason != string(election.ReasonReleased) {
+		// The history counts from the last renewal.
+		length -= min(h.workAfterRenewal(), cmp.Or(h.LeaseDuration, protocol.DefaultLeaseDuration)*2/3)
+	}
+	g := unaided(at, length)
 	g.cause, g.idle = cause, idle
 	crash := downtime.Crash{LeaseDuration: exit.LeaseDuration.Duration, RetryPeriod: exit.RetryPeriod.Duration}
 	switch {

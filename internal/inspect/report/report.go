@@ -56,7 +56,7 @@ type Figures struct {
 	// Changes counts the changes of leader, and Causes counts them by the former term's end reason.
 	Changes int            `json:"changes"`
 	Causes  map[string]int `json:"causes"`
-	// UnknownGaps counts the changes that no coordinator saw. The times below leave them out.
+	// UnknownGaps counts the changes and interruptions that no coordinator saw. The times below leave them out.
 	UnknownGaps int `json:"unknownGaps"`
 	// Leaderless is the sum of the gaps, and Plain estimates that sum under plain election.
 	Leaderless Seconds `json:"leaderlessSeconds"`
@@ -146,7 +146,7 @@ func (h History) figures(from, now time.Time) *Figures {
 		}
 	}
 	for _, g := range h.gaps(now) {
-		if began := g.end.Add(-g.length); began.Before(covered) || covered.IsZero() && g.cause == "" {
+		if began := g.end.Add(-g.length); began.Before(covered) || covered.IsZero() && g.cause == "" && !g.isUnknown {
 			covered = began
 		}
 		if g.end.Before(from) {

@@ -69,7 +69,7 @@ func (f *Figures) cells() []string {
 }
 
 func (f *Figures) areAllGapsUnknown() bool {
-	return f.UnknownGaps > 0 && f.UnknownGaps == f.Changes && f.Leaderless == 0
+	return f.UnknownGaps > 0 && f.UnknownGaps >= f.Changes && f.Leaderless == 0
 }
 
 func (f *Figures) causesText() string { return strings.Join(protocol.Counted(f.Causes), ", ") }
@@ -90,13 +90,13 @@ func (r *Report) Sentences() []string {
 	switch {
 	case t.Changes > 0:
 		total += fmt.Sprintf(": %s of leader (%s).", protocol.Plural(t.Changes, "change"), t.causesText())
-	case t.Leaderless > 0:
+	case t.Leaderless > 0, t.UnknownGaps > 0:
 		total += ": no change of leader."
 	default:
 		return []string{total + ": no change of leader."}
 	}
 	if t.areAllGapsUnknown() {
-		return []string{total, "The time without a leader is unknown, since no coordinator saw any change."}
+		return []string{total, "The time without a leader is unknown, since no coordinator saw any gap."}
 	}
 	sentences := []string{total, fmt.Sprintf("Without a leader: %s (longest %s). With plain election: about %s.", t.Leaderless, t.LongestGap, t.Plain)}
 	if t.Adopted != nil {

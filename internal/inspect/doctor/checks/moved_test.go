@@ -91,7 +91,7 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 		{"an init container was retried", day, lastRenewal, []podChange{retriedInit}, leaseMoved},
 		{"one of two containers has restarted once", day, lastRenewal, []podChange{healthySidecar, restarts(1, brief, brief)}, leaseMoved},
 		{"one of two containers restarts rarely", day, lastRenewal, []podChange{healthySidecar, restarts(3, time.Hour, brief)}, leaseMoved},
-		{"one of two containers has recovered", day, lastRenewal, []podChange{healthySidecar, restarts(3, brief, minSteadyUptime)}, leaseMoved},
+		{"one of two containers has recovered", day, lastRenewal, []podChange{healthySidecar, restarts(3, brief, time.Minute)}, leaseMoved},
 		{"one of two containers crashes slowly", day, lastRenewal, []podChange{healthySidecar, restarts(4, 4*brief, 3*brief)}, leaseVacant},
 		{"one of two containers keeps crashing", day, lastRenewal, []podChange{healthySidecar, restarts(3, brief, brief)}, leaseVacant},
 		{"the Pods have always had two elections", day, day, nil, leaseVacant},

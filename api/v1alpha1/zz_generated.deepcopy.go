@@ -371,6 +371,11 @@ func (in *LeaseTerm) DeepCopyInto(out *LeaseTerm) {
 		*out = new(v1.Duration)
 		**out = **in
 	}
+	if in.Idle != nil {
+		in, out := &in.Idle, &out.Idle
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.Exit != nil {
 		in, out := &in.Exit, &out.Exit
 		*out = new(TermExit)

@@ -121,11 +121,15 @@ spec:
         severity: warning
     - alert: LeaseWithoutLeader
       annotations:
-        description: Lease {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.lease }} has had no leader for five minutes.
+        description: Lease {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.lease }} has had no leader for five minutes, apart from short terms.
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/reference/alerts.md#leasewithoutleader
         summary: A lease has no leader.
       expr: |-
         max by (job, namespace, lease) (coordinated_leader_election_lease_led) == 0
+        or max by (job, namespace, lease) (
+          avg_over_time(coordinated_leader_election_lease_led[10m])
+          and coordinated_leader_election_lease_led and coordinated_leader_election_lease_led offset 5m
+        ) < 0.4
         or max by (job, namespace, lease) (max_over_time(coordinated_leader_election_lease_led[5m])) == 0
           unless on (job) coordinated_leader_election_active == 1
       for: 5m

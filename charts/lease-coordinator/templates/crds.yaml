@@ -510,8 +510,8 @@ spec:
                 type: boolean
               ignoreCordons:
                 description: |-
-                  ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a registered candidate that
-                  can yield without exiting, a static Pod, or a component of the control plane.
+                  ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a static Pod, a
+                  component of the control plane, or a registered candidate that can yield without exiting and is no wrapper or sidecar.
                 type: boolean
               leases:
                 description: |-

@@ -76,7 +76,9 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 		f.add(heldOff, c.about(), c.decision.Sentence())
 	}
 	isStarting := func(pod *corev1.Pod) bool { return podinfo.IsStarting(pod, x.Now) }
-	if c.verdict.HasCandidate && c.explanation.LiveCandidates() == 0 && !slices.ContainsFunc(c.pods, isStarting) {
+	// A registered leader that renews the Lease is a replica, even if its LeaseCandidate has expired.
+	hasReplica := c.verdict.HasCandidate || len(c.standings) > 0 && !c.explanation.IsAdopted() && x.renews(c.lease)
+	if hasReplica && c.explanation.LiveCandidates() == 0 && !slices.ContainsFunc(c.pods, isStarting) {
 		var causes []string
 		for _, s := range c.standings {
 			causes = append(causes, s.Name+" "+cmp.Or(s.Inadmissible, s.Absent, "did not answer a ping"))

@@ -104,8 +104,8 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 		{"an init container has led", all(deserted("", time.Minute), inHistory), leadership.Workloads{List: []leadership.Workload{migrates}}, ok, ""},
 		{"the leader has released, and serves on", all(deserted("", time.Minute), inHistory), leadership.Workloads{List: web, Pods: serving}, ok, ""},
 		{"a lease of plain election", all(replaceCandidates(), replaceLease(replica, time.Minute)), leadership.Workloads{List: web}, ok, ""},
-		{"a control plane without Pods", all(stopped, ofControlPlane), leadership.Workloads{}, vacant, "needs a kube-controller-manager"},
-		{"a control plane without candidates", all(deserted("n1", time.Hour), ofControlPlane), leadership.Workloads{}, vacant, ""},
+		{"a control plane without Pods", all(stopped, ofControlPlane), leadership.Workloads{}, vacant, "expired"},
+		{"a control plane without candidates", all(deserted("n1", time.Hour), ofControlPlane), leadership.Workloads{}, vacant, "needs a kube-controller-manager"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			facts := healthy()

@@ -63,3 +63,8 @@ func IsFailing(s corev1.ContainerStatus) bool {
 
 // HasCompleted reports whether a container has exited without an error.
 func HasCompleted(s corev1.ContainerStatus) bool { return s.State.Terminated != nil && !IsFailing(s) }
+
+// IsReady reports whether the Pod's condition Ready is true.
+func IsReady(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
+}

@@ -185,7 +185,7 @@ func TestDoctor(t *testing.T) {
 	}
 	d := p.examine()
 	d.has("server", "", checks.OK, "kube-apiserver v"+cluster.Version())
-	d.has("gate", "gate-off", checks.Note)
+	d.has("gate", "", checks.OK, "off: ")
 	d.has("candidate-api", "", checks.OK, "coordination.k8s.io/v1beta1")
 	if warnsOfRemoval := a.node.Binaries().Minor() >= 36; warnsOfRemoval {
 		d.has("candidate-api-lifetime", "candidate-api-limited", checks.Note, "v1.38, as kube-apiserver warns")
@@ -309,7 +309,7 @@ func TestDoctorFlavours(t *testing.T) {
 		d := p.examine(append(coordinatorArgs(flavour), sharedArgs(t)...)...)
 		d.has("coordinator", "", checks.OK, v1alpha1.CoordinatorIdentityPrefix)
 		if flavour == framework.GateOff {
-			d.has("gate", "gate-off", checks.Note, "6 of 6 answers")
+			d.has("gate", "", checks.OK, "off: 6 of 6 answers")
 			d.has("in-tree", "", checks.OK, "not active")
 			return
 		}
@@ -330,7 +330,7 @@ func TestDoctorWithoutAPI(t *testing.T) {
 	a := newUnrecordedArena(t, cluster)
 	p := newExaminee(a, framework.AdminUser)
 	d := p.examine()
-	d.has("gate", "gate-off", checks.Note)
+	d.has("gate", "", checks.OK, "off: ")
 	d.has("candidate-api", "candidate-api-none", checks.Error, "crds.enabled=true")
 	d.has("coordinator", "coordinator-none", checks.Error)
 	d.has("candidate-api-lifetime", "", checks.OK)

@@ -33,7 +33,7 @@ func (a *adopter) explainWithNodes(ctx context.Context, plans ...*adoptionPlan) 
 	if a.objects.API == nil || len(nodeNames) == 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.AnswerTimeout, a.objects.API.Config.Timeout))
+	ctx, cancel := a.objects.WithAnswerTimeout(ctx)
 	defer cancel()
 	err := a.objects.FetchNodesOfPods(ctx, a.objects.API.Core, nodeNames)
 	a.explainAfter(plans)

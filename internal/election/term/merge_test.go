@@ -34,10 +34,11 @@ func (w *world) store(stored []v1alpha1.LeaseTerm, vacantSince time.Time) []v1al
 func TestOnlyAWatchedOutageIsStored(t *testing.T) {
 	for name, test := range map[string]struct {
 		reconnect func(*world)
-		gaps      int
+		// gap is the reason of the one gap; "" for none.
+		gap string
 	}{
-		"the watch has no renewal": {gaps: 1, reconnect: func(*world) {}},
-		"a list":                   {reconnect: func(w *world) { w.subject.SeeUnwatched() }},
+		"the watch has no renewal": {gap: v1alpha1.EndAPIServerUnavailable, reconnect: func(*world) {}},
+		"a list":                   {gap: v1alpha1.GapUnseen, reconnect: func(w *world) { w.subject.SeeUnwatched() }},
 		"the watch catches up": {reconnect: func(w *world) {
 			for sent := int64(102); sent <= 120; sent += 2 {
 				w.show(w.subject, sent, 15)
@@ -55,9 +56,9 @@ func TestOnlyAWatchedOutageIsStored(t *testing.T) {
 			}
 			for _, stored := range [][]v1alpha1.LeaseTerm{nil, early} {
 				got := w.store(stored, time.Time{})[0]
-				misnamed := slices.ContainsFunc(got.RenewalGaps(), func(g v1alpha1.RenewalGap) bool { return g.Reason != v1alpha1.EndAPIServerUnavailable })
-				if len(got.RenewalGaps()) != test.gaps || misnamed || got.EndReason != "" {
-					t.Errorf("got %+v with gaps %+v, want %d", got, got.RenewalGaps(), test.gaps)
+				misnamed := slices.ContainsFunc(got.RenewalGaps(), func(g v1alpha1.RenewalGap) bool { return g.Reason != test.gap })
+				if len(got.RenewalGaps()) != min(len(test.gap), 1) || misnamed || got.EndReason != "" {
+					t.Errorf("got %+v with gaps %+v, want %q", got, got.RenewalGaps(), test.gap)
 				}
 			}
 		})

@@ -124,7 +124,7 @@ func TestPrint(t *testing.T) {
 	}
 	many := func(f *checks.Facts) {
 		for i := range 12 {
-			f.Candidates.List = append(f.Candidates.List, candidate("apps", fmt.Sprintf("p%02d", i), "job", v1alpha1.OldestEmulationVersion, map[string]string{v1alpha1.Group + "/colour": "blue"}))
+			f.Candidates.List = append(f.Candidates.List, candidate("apps", fmt.Sprintf("p%02d", i), "job", v1alpha1.OldestEmulationVersion, map[string]string{v1alpha1.PriorityAnnotation: "high"}))
 		}
 	}
 	for _, test := range []struct {
@@ -138,7 +138,7 @@ func TestPrint(t *testing.T) {
 		{"ill.txt", console.Text, ill, ExitError},
 		{"ill.json", console.JSON, ill, ExitError},
 		{"ill.yaml", console.YAML, ill, ExitError},
-		{"many.txt", console.Text, many, 0},
+		{"many.txt", console.Text, many, ExitWarning},
 		{"stranger.txt", console.Text, func(f *checks.Facts) {
 			no := `forbidden: User "jane" cannot list resource "leases" in API group "coordination.k8s.io" at the cluster scope`
 			f.Leases, f.Candidates, f.Pods = checks.Leases{Unknown: no}, checks.Candidates{Unknown: no}, checks.Pods{Unknown: no}

@@ -172,9 +172,8 @@ func Of(f Facts) *Status {
 		s.CoordinatorsUnknown = f.CoordinatorsUnknown
 	}
 	for _, pod := range f.Pods {
-		if !podinfo.Finished(pod) && pod.DeletionTimestamp == nil {
-			isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
-			s.Pods = append(s.Pods, Pod{pod.Namespace, pod.Name, isReady, podinfo.Failure(pod, f.Now)})
+		if !podinfo.HasLeft(pod) {
+			s.Pods = append(s.Pods, Pod{pod.Namespace, pod.Name, podinfo.IsReady(pod), podinfo.Failure(pod, f.Now)})
 		}
 	}
 	for _, x := range f.Leases {
@@ -233,4 +232,15 @@ func (s *Status) missingShards() int {
 		total = max(total, shard.Of)
 	}
 	return max(0, total-len(s.Coordinators))
+}
+
+// Paused is shown in place of the state of a paused lease, unless that is an outage.
+const Paused leadership.State = "Paused"
+
+// StateOf returns the word for a lease's state.
+func StateOf(x *election.Explanation, v leadership.Verdict) leadership.State {
+	if x.Decision.Reason == election.ReasonPaused && v.State != leadership.Vacant {
+		return Paused
+	}
+	return v.State
 }

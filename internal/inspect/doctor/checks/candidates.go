@@ -78,14 +78,13 @@ var (
 		Impact: "The coordinator ignores that annotation or label. The exception is lease-coordinator.dev/ineligible: even with an invalid value, it keeps the candidate from leading.",
 		Remedy: "If you have set it, correct it: `kubectl -n NAMESPACE edit RESOURCE NAME`." + leaveToLaterRelease,
 	}
-	candidateAnnotationUnknown = unknownName("candidate-annotation-unknown", "A LeaseCandidate or a candidate's Pod")
 )
 
 var candidateChecks = []Check{
 	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, podAbsent}, needs: elections, run: checkSilent},
 	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, needs: elections, run: checkClocks},
 	{ID: "priorities", Question: "Has an operator forgotten a priority?", Outcomes: []*Outcome{priorityOver, priorityLasting}, needs: elections, run: eachCandidate((*examination).checkPriority)},
-	{ID: "candidate-annotations", Question: "Are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateAnnotation, candidateAnnotationUnknown}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
+	{ID: "candidate-annotations", Question: "Are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateAnnotation}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
 }
 
 func (c Candidate) about() object {
@@ -235,8 +234,9 @@ func (x *examination) checkPriority(c Candidate, f *findings) {
 }
 
 func (x *examination) checkCandidateAnnotations(c Candidate, f *findings) {
-	resource := values{"RESOURCE": c.Resource}
 	for _, warning := range c.Warnings {
-		f.add(outcomeOfWarning(warning, candidateAnnotation, candidateAnnotationUnknown), c.about(), warning.Message, resource)
+		if !warning.UnknownName {
+			f.add(candidateAnnotation, c.about(), warning.Message, values{"RESOURCE": c.Resource})
+		}
 	}
 }

@@ -28,11 +28,6 @@ var notInForce = []*Outcome{
 	strategyIgnored, strategyFailing, strategyWithoutLease, strategyOutsideNamespaces, strategyOfPlainElection,
 }
 
-// IsAboutHealth reports whether an outcome makes the command status say Unhealthy, if one of its checks finds it.
-func IsAboutHealth(id string, severity Severity) bool {
-	return severity == Error || slices.ContainsFunc(notInForce, func(o *Outcome) bool { return o.ID == id })
-}
-
 // aboutLeases are the checks that can find an error about a lease, or a setting that is not in force.
 var aboutLeases = []string{
 	"lease-names", "leaders", "strategies", "lease-annotations", "adoptions", "lease-policies", "decisions", "fencing", "routing", "releases",
@@ -45,7 +40,7 @@ type JudgedLease struct {
 }
 
 // ExamineLeases returns the coordinated leases, with those that have lost all candidates and should not have. It also returns the
-// findings that IsAboutHealth accepts, and those of the severity Unchecked that may hide one.
+// errors, the settings that are not in force, and what could not be checked and may hide one of those.
 func ExamineLeases(f *Facts) (leases []JudgedLease, found []Finding) {
 	x := newExamination(f)
 	for i, c := range slices.Concat(x.contests, x.deserted) {
@@ -65,6 +60,7 @@ func ExamineLeases(f *Facts) (leases []JudgedLease, found []Finding) {
 	return leases, slices.DeleteFunc(found, func(finding Finding) bool {
 		// A missing permission is no reason to withhold a verdict from a tenant.
 		mayHideOne := len(f.Unread) > 0 && finding.Object == "" || finding.Check == "lease-policies"
-		return !IsAboutHealth(finding.Outcome, finding.Severity) && (finding.Severity != Unchecked || !mayHideOne)
+		isNotInForce := slices.ContainsFunc(notInForce, func(o *Outcome) bool { return o.ID == finding.Outcome })
+		return finding.Severity != Error && !isNotInForce && (finding.Severity != Unchecked || !mayHideOne)
 	})
 }

@@ -31,7 +31,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // longClaim is a lease duration that makes failovers long.
@@ -89,12 +88,6 @@ var (
 		Remedy: "Correct the strategy's name in the configuration of SUBJECT. Do not edit the LeaseCandidate by hand, because the candidate's process will overwrite your change.",
 	}
 
-	kindsMixed = &Outcome{
-		ID: "kinds-mixed", Severity: Note,
-		When:   "Some candidates of a lease use the LeaseCandidate API of coordination.k8s.io, and others use that of lease-coordinator.dev.",
-		Impact: "All of them compete in the same election, as intended during a migration. kube-apiserver's built-in coordinator sees only the candidates in coordination.k8s.io.",
-		Remedy: "None needed while you migrate candidates from one API to the other.",
-	}
 	leaseShared = &Outcome{
 		ID: "lease-shared", Severity: Warning,
 		When:   "Two different workloads seem to compete for one lease. doctor tells workloads apart by the candidates' labels app.kubernetes.io/name and app.kubernetes.io/instance. If labels are missing, doctor compares the programs that created the LeaseCandidates, and the Deployment names within the Pods' names. For an adopted lease, it also compares the owner of the holder's Pod with the owners of the selected Pods.",
@@ -140,7 +133,6 @@ var (
 		Impact: "The coordinator ignores that annotation or label.",
 		Remedy: "If you have set it, correct it: `kubectl -n NAMESPACE edit lease NAME`." + leaveToLaterRelease,
 	}
-	leaseAnnotationUnknown = unknownName("lease-annotation-unknown", "A Lease")
 )
 
 var leaseChecks = []Check{
@@ -148,10 +140,10 @@ var leaseChecks = []Check{
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, needs: elections, run: eachContest((*examination).checkName)},
 	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, heldOff, workloadsNotRead}, needs: electionsAnd(PartWorkloads), run: checkLeaders},
 	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, needs: elections, run: checkStrategies},
-	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, needs: elections, run: eachContest((*examination).checkShared)},
+	{ID: "shared-leases", Question: "Do all candidates of a lease belong to the same workload?", Outcomes: []*Outcome{leaseShared}, needs: elections, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, needs: elections, run: eachContest((*examination).checkHolder)},
 	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, needs: elections, run: eachContest((*examination).checkTiming)},
-	{ID: "lease-annotations", Question: "Are the annotations of lease-coordinator.dev on Leases valid?", Outcomes: []*Outcome{leaseAnnotation, leaseAnnotationUnknown}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
+	{ID: "lease-annotations", Question: "Are the annotations of lease-coordinator.dev on Leases valid?", Outcomes: []*Outcome{leaseAnnotation}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
 }
 
 // unread returns why leases and candidates could not be read; "" if they could.
@@ -271,23 +263,10 @@ func (x *examination) checkShared(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
 	}
-	kinds := map[string]int{}
-	var present []Candidate
-	for _, candidate := range c.candidates {
-		if !c.explanation.IsAdopted() && x.Now.Sub(candidate.byServerClock().Renewed) > x.Settings.CandidateTTL {
-			// The remains of a former workload compete with nobody.
-			continue
-		}
-		kinds[candidate.Resource]++
-		present = append(present, candidate)
-	}
-	if len(kinds) > 1 {
-		var parts []string
-		for _, resource := range slices.Sorted(maps.Keys(kinds)) {
-			parts = append(parts, fmt.Sprintf("%d %s", kinds[resource], resource))
-		}
-		f.add(kindsMixed, c.about(), strings.Join(parts, ", "))
-	}
+	// The remains of a former workload compete with nobody.
+	present := slices.DeleteFunc(slices.Clone(c.candidates), func(candidate Candidate) bool {
+		return !c.explanation.IsAdopted() && x.Now.Sub(candidate.byServerClock().Renewed) > x.Settings.CandidateTTL
+	})
 	by := workloads(present)
 	if c.fit.Mismatch == stale.HeldByOtherWorkload {
 		by = c.fit.Workloads.Problem()
@@ -409,25 +388,11 @@ func (x *examination) checkTiming(c *contest, f *findings) {
 
 func (x *examination) checkLeaseAnnotations(c *contest, f *findings) {
 	for _, warning := range c.warnings {
-		f.add(outcomeOfWarning(warning, leaseAnnotation, leaseAnnotationUnknown), c.about(), warning.Message)
+		// A later release may know the name.
+		if !warning.UnknownName {
+			f.add(leaseAnnotation, c.about(), warning.Message)
+		}
 	}
 }
 
 const leaveToLaterRelease = " Otherwise leave it, since a later release of lease-coordinator may have written it."
-
-// unknownName returns the outcome for a name that resembles none of this release.
-func unknownName(id, subject string) *Outcome {
-	return &Outcome{
-		ID: id, Severity: Note,
-		When:   subject + " has a lease-coordinator.dev annotation or label that this release does not know, and that resembles no known one.",
-		Impact: "This release ignores it. A later release may have written it, and may need it.",
-		Remedy: "None needed. To have it checked, run the doctor of the newest release in your cluster.",
-	}
-}
-
-func outcomeOfWarning(warning strategy.Warning, invalid, unknown *Outcome) *Outcome {
-	if warning.UnknownName {
-		return unknown
-	}
-	return invalid
-}

@@ -59,12 +59,6 @@ var (
 		Remedy: "Check time synchronization (NTP) on the control-plane hosts.",
 	}
 
-	gateOffOutcome = &Outcome{
-		ID: "gate-off", Severity: Note,
-		When:   "kube-apiserver's feature gate CoordinatedLeaderElection is off, so kube-apiserver dropped spec.strategy and spec.preferredHolder from doctor's test Lease.",
-		Impact: "The coordinator stores the strategy and the preferred holder in annotations instead. Leaders that use client-go do not read these annotations. To replace such a leader, the coordinator must take the Lease away from it, and the change takes up to one lease duration. If the coordinator stops, kube-apiserver cannot take over its work.",
-		Remedy: "None needed. If you want kube-apiserver's built-in coordinator as a fallback, start kube-apiserver with `--feature-gates=CoordinatedLeaderElection=true`.",
-	}
 	gateMixedOutcome = &Outcome{
 		ID: "gate-mixed", Severity: Note,
 		When:   "The feature gate CoordinatedLeaderElection is on in some of the cluster's kube-apiservers, and off in others.",
@@ -133,7 +127,7 @@ var (
 var serverChecks = []Check{
 	// These two need no part, since each Answer says by itself what it lacks.
 	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow, writesFail}, needs: parts(), run: checkServer},
-	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateOffOutcome, gateMixedOutcome}, needs: parts(), run: checkGate},
+	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateMixedOutcome}, needs: parts(), run: checkGate},
 	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate does the API server serve? There are two kinds: Kubernetes' own, in coordination.k8s.io, and this project's custom resource, in lease-coordinator.dev.", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, needs: parts(PartKinds), run: checkCandidateAPI},
 	{ID: "candidate-api-lifetime", Question: "Which Kubernetes release will remove the version of the LeaseCandidate API (coordination.k8s.io) that this cluster serves?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, needs: parts(PartKinds), run: checkLifetime},
 	{ID: "crd", Question: "Is the LeaseCandidate CRD installed, and does it match this release?", Outcomes: []*Outcome{crdNotEstablished, crdVersion, crdDrift}, needs: parts(PartKinds, PartCRD), run: checkCRD},
@@ -198,7 +192,7 @@ func checkGate(x *examination, f *findings) {
 	case gateOn:
 		f.fine(fmt.Sprintf("on: %d of %s kept spec.strategy and spec.preferredHolder", kept, plural(kept+dropped, "answer")))
 	case gateOff:
-		f.add(gateOffOutcome, cluster, fmt.Sprintf("off: %d of %s dropped spec.strategy and spec.preferredHolder", dropped, plural(kept+dropped, "answer")))
+		f.fine(fmt.Sprintf("off: %d of %s dropped spec.strategy and spec.preferredHolder", dropped, plural(kept+dropped, "answer")))
 	case gateMixed:
 		f.add(gateMixedOutcome, cluster, fmt.Sprintf("mixed: %s kept spec.strategy and spec.preferredHolder, %d dropped them", plural(kept, "answer"), dropped))
 	default:

@@ -331,7 +331,7 @@ spec:
                             description: duration is how long it took until the holder renewed, or could have.
                             type: string
                           reason:
-                            description: reason has the values of endReason.
+                            description: reason has the values of endReason, or is Unseen if no coordinator saw whether the holder renewed in that time.
                             type: string
                           since:
                             description: since is the last renewal before it.
@@ -347,6 +347,9 @@ spec:
                       x-kubernetes-list-type: atomic
                     holder:
                       description: holder is the holder identity of who leads.
+                      type: string
+                    idle:
+                      description: idle is the part of leaderless in which no replica wanted the lease, as while its workload was scaled to zero.
                       type: string
                     leaderless:
                       description: |-

@@ -31,7 +31,7 @@ imagePullSecrets: []
 replicaCount: 2
 
 pods:
-  # Let the coordinator read Pods and nodes in all namespaces. Adopted leases, fast failover and cordons need this. It also installs two cluster-wide
+  # Let the coordinator read Pods, workloads and nodes in all namespaces. Adopted leases, fast failover and cordons need this. It also installs two cluster-wide
   # admission policies on Leases.
   enabled: false
 

@@ -20,6 +20,10 @@ rules:
 - apiGroups: [""]
   resources: ["nodes", "pods"]
   verbs: ["list", "watch"]
+# To tell an outage from a workload that was scaled to zero.
+- apiGroups: ["apps"]
+  resources: ["daemonsets", "deployments", "replicasets", "statefulsets"]
+  verbs: ["list"]
 # For its UID: see policy.yaml.
 - apiGroups: ["admissionregistration.k8s.io"]
   resources: ["validatingadmissionpolicybindings"]

@@ -34,7 +34,7 @@ func TestAlertOnAnOutage(t *testing.T) {
 	}
 	tests := map[string]outage{
 		"a lasting outage":                       {"1110000000", true},
-		"a crash loop with a short term in each": {"11111000100010001000100", true},
+		"a crash loop with a short term in each": {"1111100010001000100010001000", true},
 		"an outage of four minutes":              {"1111111111000011111111111", false},
 		"a slow start":                           {"0000111111111111", false},
 		"a stop, and then idle":                  {"1110000..............", false},

@@ -156,7 +156,7 @@ linters:
         inspect:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/**"]
-          allow: [*api, *console, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, &shell github.com/lease-coordinator/coordinator/internal/shell, *strategy, *trial]
+          allow: [*api, *console, github.com/lease-coordinator/coordinator/internal/controller/workloads, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, &shell github.com/lease-coordinator/coordinator/internal/shell, *strategy, *trial]
         inspect-doctor-checks:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/doctor/checks/**"]

@@ -34,7 +34,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
@@ -75,7 +74,7 @@ Exit codes: 0 healthy, 1 that could not be found out, 2 invalid flags, 4 unhealt
 			}
 			asksForAll := r.AllNamespaces
 			r.AllNamespaces = r.AllNamespaces || r.Namespace() == ""
-			s, err := awaitHealth(cmd.Context(), r, asksForAll, time.Now().Add(wait))
+			s, err := awaitHealth(cmd.Context(), r, asksForAll, wait)
 			if err != nil {
 				return err
 			}
@@ -94,7 +93,7 @@ Exit codes: 0 healthy, 1 that could not be found out, 2 invalid flags, 4 unhealt
 	}
 	fs := command.Flags()
 	out.addFormat(fs)
-	fs.DurationVar(&wait, "wait", 0, "Look again until the result is healthy and no election is in progress, for at most this long. Then print the last result.")
+	fs.DurationVar(&wait, "wait", 0, "Look again until the result is healthy, for at most this long. A lease that is still between two leaders then counts as unhealthy.")
 	r.AddAllNamespaces(fs)
 	fs.Lookup("all-namespaces").Usage = "Include the leases of all namespaces. This is the default without --namespace."
 	r.AddFlags(command)
@@ -105,14 +104,13 @@ Exit codes: 0 healthy, 1 that could not be found out, 2 invalid flags, 4 unhealt
 // statusPollInterval is the pause between two looks of --wait.
 const statusPollInterval = 2 * time.Second
 
-// awaitHealth reads the status until it is healthy, or the deadline has passed. A failed read is tried again too.
-func awaitHealth(ctx context.Context, r *cmdbase.Reading, asksForAll bool, deadline time.Time) (*status.Status, error) {
-	for {
+// awaitHealth reads the status until it is healthy, or the time is up. A failed read is tried again too.
+func awaitHealth(ctx context.Context, r *cmdbase.Reading, asksForAll bool, wait time.Duration) (*status.Status, error) {
+	for deadline := time.Now().Add(wait); ; {
 		facts, err := readFacts(ctx, r, asksForAll)
+		facts.AwaitsLeaders = wait > 0
 		s := status.Of(facts)
-		isElecting := func(x checks.JudgedLease) bool { return x.Verdict.State == leadership.Moving }
-		isSettled := err == nil && s.Health == status.Healthy && !slices.ContainsFunc(facts.Leases, isElecting)
-		if isSettled || err != nil && !cmdbase.IsFailure(err) || !time.Now().Before(deadline) {
+		if err == nil && s.Health == status.Healthy || err != nil && !cmdbase.IsFailure(err) || !time.Now().Before(deadline) {
 			return s, err
 		}
 		select {

@@ -23,6 +23,8 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -54,9 +56,18 @@ func TestStatusOfACluster(t *testing.T) {
 		"a policy is not ready": {func(s *slowServer) {
 			s.objects["leasepolicies"][0].(*v1alpha1.LeasePolicy).Status.Conditions[0].Status = metav1.ConditionFalse
 		}, "", 4, "Next: kubectl -n default describe leasepolicy operator"},
-		"the namespace does not exist":   {func(*slowServer) {}, "-n missing", 4, `namespace "missing" does not exist`},
-		"a tenant":                       {func(s *slowServer) { s.forbids = onlyNamespace }, "", 0, "1 coordinated in namespace default"},
-		"a tenant asks about all":        {func(s *slowServer) { s.forbids = onlyNamespace }, "-A", 1, "you may not list them"},
+		"the namespace does not exist": {func(*slowServer) {}, "-n missing", 4, `namespace "missing" does not exist`},
+		"a tenant":                     {func(s *slowServer) { s.forbids = onlyNamespace }, "", 0, "1 coordinated in namespace default"},
+		"a tenant asks about all":      {func(s *slowServer) { s.forbids = onlyNamespace }, "-A", 1, "you may not list them"},
+		"it ends during an election": {func(s *slowServer) {
+			s.addAdopted("shop", false)
+			s.objects["leases"][2].(*coordinationv1.Lease).Spec.RenewTime = new(metav1.NewMicroTime(time.Now().Add(-time.Minute)))
+			s.add("pods", &corev1.Pod{Namespace: "shop", Name: "operator-c", Labels: map[string]string{"app": "operator"}, CreationTimestamp: metav1.Now()})
+		}, "--wait=15s", 4, "Pod operator-c is starting"},
+		"new Pods do not hide an old outage": {func(s *slowServer) {
+			s.addAdopted("shop", false)
+			s.add("pods", &corev1.Pod{Namespace: "shop", Name: "operator-c", Labels: map[string]string{"app": "operator"}, CreationTimestamp: metav1.NewTime(time.Now().Add(-time.Minute))})
+		}, "", 4, "No leader: shop/operator"},
 		"the wait ends without a change": {func(s *slowServer) { s.addAdopted("shop", false) }, "--wait=1m", 4, "No leader: shop/operator"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -45,11 +45,13 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/pods"
 	"github.com/lease-coordinator/coordinator/internal/controller/policies"
 	"github.com/lease-coordinator/coordinator/internal/controller/shutdowns"
+	"github.com/lease-coordinator/coordinator/internal/controller/workloads"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/capabilities"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/leaderlock"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/transport"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	clientsets "github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
@@ -147,7 +149,8 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	podWatcher := &pods.Watcher{Watches: c.watches, Scope: scope, Settings: c.Settings, Update: c.reconciler.Update}
 	err = errors.Join(c.reconciler.SetupWithManager(mgr), c.history.SetupWithManager(mgr), c.policies.SetupWithManager(mgr))
 	if o.WatchPods {
-		err = errors.Join(err, podWatcher.SetupWithManager(mgr))
+		err = errors.Join(err, podWatcher.SetupWithManager(mgr),
+			mgr.Add(&workloads.Reader{API: api.workloads, Settings: c.Settings, Update: c.reconciler.Update, Active: c.isActive}))
 	}
 	if o.DrainOnAPIServerShutdown {
 		err = errors.Join(err, mgr.Add(&shutdowns.Watcher{
@@ -218,15 +221,17 @@ type clients struct {
 	leases    *coordinationv1client.CoordinationV1Client
 	reviews   *authorizationv1client.AuthorizationV1Client
 	histories client.Client
+	workloads *clientsets.Set
 }
 
 func newClients(mgr manager.Manager) (c clients, _ error) {
-	var errs [4]error
+	var errs [5]error
 	config, connections := mgr.GetConfig(), mgr.GetHTTPClient()
 	c.objects, errs[0] = client.NewWithWatch(config, client.Options{HTTPClient: connections, Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	c.leases, errs[1] = coordinationv1client.NewForConfigAndClient(config, connections)
 	c.reviews, errs[2] = authorizationv1client.NewForConfigAndClient(config, connections)
 	c.histories, errs[3] = history.NewClient(config)
+	c.workloads, errs[4] = clientsets.New(config)
 	if err := errors.Join(errs[:]...); err != nil {
 		return clients{}, fmt.Errorf("creating the clients: %w", err)
 	}

@@ -65,8 +65,13 @@ func (l CrashLoop) LastsAt(now time.Time) bool {
 	return l.exists && (l.endsAt.IsZero() || now.Before(l.endsAt))
 }
 
-// IsCrashLooping reports whether one of the Pod's containers is in a crash loop.
+// IsCrashLooping reports whether one of the Pod's containers is in a crash loop that leaves it no time to work: it is down, or its runs
+// are brief.
 func IsCrashLooping(pod *corev1.Pod, now time.Time) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return CrashLoopOf(s).LastsAt(now) }) ||
-		slices.ContainsFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return !HasCompleted(s) && CrashLoopOf(s).LastsAt(now) })
+	loops := func(s corev1.ContainerStatus) bool {
+		loop := CrashLoopOf(s)
+		return loop.LastsAt(now) && (loop.IsTight || s.State.Running == nil)
+	}
+	return slices.ContainsFunc(pod.Status.ContainerStatuses, loops) ||
+		slices.ContainsFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return !HasCompleted(s) && loops(s) })
 }

@@ -23,6 +23,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 
@@ -69,6 +70,16 @@ func (w *witness) reporter() *Coordinator {
 	return nil
 }
 
+// workloads returns the replicas' Deployment. Its command names the lease.
+func (w *witness) workloads() *verdicts.Workloads {
+	deployment := verdicts.Workload{Kind: "Deployment", Name: "app"}
+	deployment.Template.Spec.Containers = []corev1.Container{{Args: []string{"--election", leaseName}}}
+	if w.isWanted {
+		deployment.Replicas = 2
+	}
+	return &verdicts.Workloads{List: []verdicts.Workload{deployment}}
+}
+
 // observe accounts for a step that has just passed.
 func (w *witness) observe(step time.Duration) {
 	working := w.leaderships[0].working
@@ -92,6 +103,9 @@ func (w *witness) observe(step time.Duration) {
 		c.ledger.SeeFailure(context.DeadlineExceeded, c.clock())
 	} else {
 		c.ledger.SeeLockWritten(time.Millisecond, c.clock())
+	}
+	for _, namespace := range c.ledger.WorkloadsToRead(c.clock()) {
+		c.ledger.SeeWorkloads(namespace, w.workloads(), &w.Settings, c.clock())
 	}
 	x := c.ledger.Explain(judgedLease, &w.Settings, c.clock())
 	unchanged := func(t v1alpha1.LeaseTerm, _ recorded.Choice) v1alpha1.LeaseTerm { return t }
@@ -156,6 +170,7 @@ func TestVerdictAndReportAreTrue(t *testing.T) {
 		"a crash loop":           strings.Repeat(crash, 5) + "start n1",
 		"all are unhealthy":      "sicken n1; sicken n2; run 3m; recover n1",
 		"a night at zero":        "idle; pod n2 terminated; pod n1 terminated; run 20m; wanted; candidate n3 KIND",
+		"no Pod can be created":  "pod n2 terminated; pod n1 terminated; run 4m; candidate n3 KIND",
 		"finished work":          "idle; pod n2 terminated; pod n1 terminated; run 2m",
 		"a short stall":          "outage 6s",
 		"a stall near the limit": "outage 13s; run 14s; start n1",

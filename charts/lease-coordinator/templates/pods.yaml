@@ -174,6 +174,15 @@ rules:
   - list
   - watch
 - apiGroups:
+  - apps
+  resources:
+  - daemonsets
+  - deployments
+  - replicasets
+  - statefulsets
+  verbs:
+  - list
+- apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
   - lease-coordinator-adoption

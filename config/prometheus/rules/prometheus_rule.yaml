@@ -129,7 +129,7 @@ spec:
         max by (job, namespace, lease) (coordinated_leader_election_lease_led) == 0
         or max by (job, namespace, lease) (
           avg_over_time(coordinated_leader_election_lease_led[10m])
-          and coordinated_leader_election_lease_led and coordinated_leader_election_lease_led offset 5m
+          and coordinated_leader_election_lease_led and changes(coordinated_leader_election_lease_led[10m]) > 2
         ) < 0.4
         or max by (job, namespace, lease) (max_over_time(coordinated_leader_election_lease_led[5m])) == 0
           unless on (job) coordinated_leader_election_active == 1

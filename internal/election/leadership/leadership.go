@@ -17,7 +17,6 @@
 package leadership
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -61,7 +60,7 @@ type Verdict struct {
 	Pods []*corev1.Pod
 }
 
-// Of judges a lease. workloads are those of the namespace of its Pods, or nil if they were not read, as by a coordinator.
+// Of judges a lease. workloads are those of the namespace of its Pods, or nil if the explanation has all that is known of them.
 func Of(x *election.Explanation, workloads *Workloads) Verdict {
 	c := newCase(x, workloads)
 	v := c.judge()
@@ -114,7 +113,7 @@ type leaseCase struct {
 }
 
 func newCase(x *election.Explanation, workloads *Workloads) *leaseCase {
-	c := &leaseCase{Explanation: x, workloads: workloads, pods: x.Replicas.Pods}
+	c := &leaseCase{Explanation: x, workloads: workloads, pods: x.Replicas.Pods, wantedBy: x.Replicas.Demand.By}
 	if workloads != nil {
 		var owned []*corev1.Pod
 		c.wantedBy, owned = workloads.demandFor(x)
@@ -142,7 +141,7 @@ func (c *leaseCase) judge() Verdict {
 		return Verdict{State: Led, Leader: leader}
 	case IsPlain(c.Explanation) && c.Replicas.Unread == "":
 		return Verdict{State: Vacant, Why: "nobody holds it"}
-	case len(c.replicas) > 0 || c.wantedBy != "" || c.workloads == nil && c.Replicas.Departure == election.Displaced:
+	case len(c.replicas) > 0 || c.wantedBy != "":
 		return c.explained(c.judgeVacancy())
 	}
 	if why := c.whyUnknown(); why != "" {
@@ -159,14 +158,15 @@ func (c *leaseCase) explained(v Verdict) Verdict {
 	case c.Replicas.Unread != "":
 		v.Why += "; " + c.wantedBy
 	default:
-		v.Why += "; " + cmp.Or(c.wantedBy, "its last Pod was displaced") + ", but no candidate runs"
+		v.Why += "; " + c.wantedBy + ", but no candidate runs"
 	}
 	return v
 }
 
 // whyUnknown returns what keeps a lease without a replica from counting as idle; "" if nothing does.
 func (c *leaseCase) whyUnknown() string {
-	leftOnPurpose := c.Replicas.Departure == election.DepartedOnPurpose || protocol.HolderOf(c.Lease) == ""
+	// A Pod is also deleted in a rollout, and a coordinator also clears its Lease.
+	leftOnPurpose := !c.IsAdopted() && protocol.HolderOf(c.Lease) == ""
 	switch w := c.workloads; {
 	case runsOnce(c.Explanation):
 		return ""
@@ -174,7 +174,7 @@ func (c *leaseCase) whyUnknown() string {
 		return c.Replicas.Unread
 	case w != nil && !(w.Forbidden && leftOnPurpose):
 		return w.Unknown
-	case leftOnPurpose:
+	case leftOnPurpose, c.Replicas.Demand.IsKnown:
 		return ""
 	}
 	return "no workload was read"

@@ -107,11 +107,12 @@ func (c *leaseCase) allCrashLoop() bool {
 // leaderCrashLoops reports whether the holder's last run was too brief for any work. The same is then expected of this one.
 func (c *leaseCase) leaderCrashLoops() bool {
 	leader := c.Leading()
-	return leader != nil && slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool {
-		return (pod.Name == leader.Name || leader.Pod == nil && hosts(pod, leader)) &&
-			slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-				loop := podinfo.CrashLoopOf(s)
-				return loop.IsTight && loop.LastsAt(c.Now)
-			})
+	if leader == nil || leader.Pod != nil {
+		return leader != nil && leader.Pod.Flapping
+	}
+	// Which container leads is not known, and a sidecar's crashes say nothing about the work.
+	isSteady := func(s corev1.ContainerStatus) bool { return !podinfo.CrashLoopOf(s).IsTight }
+	return slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool {
+		return hosts(pod, leader) && !slices.ContainsFunc(pod.Status.ContainerStatuses, isSteady)
 	})
 }

@@ -53,6 +53,9 @@ func runsOnce(x *election.Explanation) bool {
 	return x.Lease != nil && x.Lease.Annotations[v1alpha1.OnceAnnotation] != ""
 }
 
+// WantedBy names what wants a replica for a lease; "" if nothing does.
+func (all *Workloads) WantedBy(x *election.Explanation) string { return newCase(x, all).wantedBy }
+
 // demandFor names what wants a replica for a lease, or returns "", and finds the replicas' Pods. No object records this link, so it is
 // inferred from the selector of an adopted lease, from the names of the last replicas, or from a command line that names the lease.
 func (all *Workloads) demandFor(x *election.Explanation) (wantedBy string, pods []*corev1.Pod) {

@@ -72,6 +72,8 @@ type Ledger struct {
 	guards     announced.Guards
 	// stopFollowers are the existing Leases whose policies ask for announced stops.
 	stopFollowers map[types.NamespacedName]bool
+	// deserted has the leases that are coordinated, or have been, and have no replica.
+	deserted map[types.NamespacedName]desertion
 	// unread are the sources that have yet to be listed, and refused those that cannot be.
 	unread, refused []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.
@@ -94,7 +96,7 @@ func New(identity string, fieldsKept bool) *Ledger {
 		dropped:    map[strategy.Kind]bool{},
 		spread:     map[types.NamespacedName]bool{},
 
-		stopFollowers: map[types.NamespacedName]bool{},
+		stopFollowers: map[types.NamespacedName]bool{}, deserted: map[types.NamespacedName]desertion{},
 	}
 }
 

@@ -30,22 +30,24 @@ type idleness struct {
 	// total is the sum of the periods that have ended, the last of them at endedAt.
 	total   time.Duration
 	endedAt time.Time
+	// wasWanted is set once a replica was seen to want the lease.
+	wasWanted bool
 }
 
-// SeeDemand records whether any replica wants the lease.
+// SeeDemand records whether, from that time on, any replica or workload wants the lease.
 func (r *Record) SeeDemand(isWanted bool, now time.Time) {
 	if !isWanted {
 		r.idleness.since = cmp.Or(r.idleness.since, now)
 		return
 	}
-	since := r.idleness.since
-	r.idleness.since = time.Time{}
+	since, wasWanted := r.idleness.since, r.idleness.wasWanted
+	r.idleness.since, r.idleness.wasWanted = time.Time{}, true
 	last := cmp.Or(r.current, r.lastEndedTerm(), &Term{})
 	if since.IsZero() || now.Sub(since) < shortestIdleness {
 		return
 	}
 	switch {
-	case last.Renewed.IsZero() && r.idleness.total == 0:
+	case last.Renewed.IsZero() && !wasWanted:
 		// The period began before the coordinator watched. A history cuts it to the length of the gap.
 		since = now.AddDate(-100, 0, 0)
 	case last.Renewed.After(since):

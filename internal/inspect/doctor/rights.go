@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/controller/workloads"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
@@ -127,8 +128,8 @@ func (g *gatherer) ownRights() []checks.Review {
 		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to move leadership"},
 		{Right: rbac.Right{Verb: "list", Group: v1alpha1.Group, Resource: "leasehistories"}, For: "to see why leaders lost their leases"},
 	}
-	for _, kind := range workloadKinds {
-		rights = append(rights, checks.Review{Right: rbac.Right{Verb: "list", Group: appsv1.GroupName, Resource: kind.resource}, For: "to tell an idle lease from an outage"})
+	for _, resource := range workloads.Resources() {
+		rights = append(rights, checks.Review{Right: rbac.Right{Verb: "list", Group: appsv1.GroupName, Resource: resource}, For: "to tell an idle lease from an outage"})
 	}
 	return rights
 }

@@ -48,6 +48,9 @@ func unaided(end time.Time, length time.Duration) gap {
 
 // gaps returns all gaps that the history shows.
 func (h History) gaps(now time.Time) (gaps []gap) {
+	if h.HasUnknownVacancy {
+		gaps = append(gaps, gap{end: now, isUnknown: true})
+	}
 	if !h.VacantSince.IsZero() {
 		gaps = append(gaps, unaided(now, now.Sub(h.VacantSince)))
 	}

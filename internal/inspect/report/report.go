@@ -85,6 +85,8 @@ type History struct {
 	LeaseDuration time.Duration
 	// VacantSince is zero unless the lease is known to have no leader now, although it should.
 	VacantSince time.Time
+	// HasUnknownVacancy is set if the lease has no leader now, and may have been idle.
+	HasUnknownVacancy bool
 	// Adoption is how the lease would recover from a crash if the coordinator were not in a dry run; nil if it is not.
 	Adoption *downtime.Recovery
 }
@@ -97,8 +99,9 @@ func HistoryOf(x *election.Explanation, verdict leadership.Verdict, terms []v1al
 	}
 	switch {
 	case x.Leader() != "", verdict.State == leadership.Idle, leadership.IsPlain(x) && x.Replicas.Unread == "":
-	case verdict.State == leadership.Moving && x.Now.Sub(x.VacantSince()) > podinfo.LongestStart:
-		// Replicas that are starting after a long time have most likely been scaled up from zero.
+	case verdict.State == leadership.Unknown && x.Replicas.Unread == "", verdict.State == leadership.Moving && x.Now.Sub(x.VacantSince()) > podinfo.LongestStart:
+		// The history will say how much of that time was idle.
+		h.HasUnknownVacancy = true
 	case len(terms) > 0 && !terms[0].Ended.IsZero():
 		// The Lease shows only when it was last cleared or named.
 		h.VacantSince = terms[0].Ended.Time

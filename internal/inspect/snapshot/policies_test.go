@@ -77,7 +77,7 @@ func TestConditionHasLeader(t *testing.T) {
 	for spec, want := range map[string]string{
 		"leases: [l], " + webPods:                                        "True LeaderElected: Every lease has a leader.",
 		"leases: [l, vacant], " + webPods:                                "False LeaderChanging: A leader is being elected for lease vacant.",
-		"leases: [vacant], pods: {selector: {matchLabels: {app: none}}}": "False Idle: No replica wants lease vacant.",
+		"leases: [vacant], pods: {selector: {matchLabels: {app: none}}}": "False NoLeader: There is no leader for lease vacant.",
 		"leases: [l, vacant]":                                            "False NoLeader: There is no leader for lease vacant.",
 		"leases: [l, missing], " + webPods:                               `False NoLeader: No Lease in namespace default matches ["missing"].`,
 		"leases: [l], pods: {selector: {}}":                              "Unknown InvalidSpec: The policy has no effect.",

@@ -46,7 +46,11 @@ func (s *Status) reasons(f Facts) []Reason {
 	add(s.CoordinatorsUnknown != "" && f.Namespace == "", Unknown, "whether a coordinator is active is unknown, since "+s.CoordinatorsUnknown, plugin+"doctor")
 	add(f.LeasesUnknown != "", Unknown, "some leases are unknown, since "+f.LeasesUnknown, plugin+"doctor")
 	for _, x := range f.Leases {
-		add(x.Verdict.State == leadership.Unknown, Unknown, fmt.Sprintf("Lease %s: no leader: %s", x.Key, x.Verdict.Why), plugin+"explain "+shell.Quote(x.Key.String()))
+		if v := x.Verdict; v.Leader == "" {
+			found, next := fmt.Sprintf("Lease %s: no leader: %s", x.Key, v.Why), plugin+"explain "+shell.Quote(x.Key.String())
+			add(v.State == leadership.Unknown, Unknown, found, next)
+			add(v.State == leadership.Moving && f.AwaitsLeaders, Unhealthy, found, next)
+		}
 	}
 	for _, finding := range f.Findings {
 		reason := Reason{Health: Unhealthy, Finding: finding.Outcome, Object: finding.Object, Found: finding.Found, Next: plugin + "doctor"}

@@ -156,7 +156,9 @@ type Facts struct {
 	Findings                         []checks.Finding
 	// NamespaceIsMissing is set if Namespace is known not to exist.
 	NamespaceIsMissing bool
-	Unhandled          []string
+	// AwaitsLeaders is set if the user waits, so that an election which has not ended counts against the result.
+	AwaitsLeaders bool
+	Unhandled     []string
 }
 
 // Of sums the facts up.

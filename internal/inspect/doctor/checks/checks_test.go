@@ -645,7 +645,7 @@ func TestOutcomes(t *testing.T) {
 		})},
 		{name: "adopted, without Pods, and its workload may not be read", change: all(adoptedBy("", time.Minute, true), func(f *Facts) {
 			f.Workloads = map[string]*leadership.Workloads{"apps": {Unknown: "forbidden", Forbidden: true}}
-		}), want: []string{"workloads-not-read", idle}},
+		}), want: []string{"workloads-not-read"}},
 		{name: "an operator has chosen the leader", but: []string{inTreeNote}, change: all(gateOffFacts, onLease(v1alpha1.HandoffHoldUntilAnnotation, now.Add(time.Minute).Format(time.RFC3339)), func(f *Facts) {
 			c := &f.Candidates.List[1]
 			c.Candidate = c.Annotated(map[string]string{v1alpha1.PriorityAnnotation: "5", v1alpha1.PriorityUntilAnnotation: now.Add(time.Hour).Format(time.RFC3339)})

@@ -118,6 +118,8 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 				}
 			}
 			found := slices.DeleteFunc(Examine(facts), func(f Finding) bool { return f.Check != "leaders" })
+			// Silent candidates have a warning of their own.
+			found = slices.DeleteFunc(found, func(f Finding) bool { return f.Outcome == leaseNobody.ID && len(found) > 1 && test.want == vacant })
 			if states, why := gentleVerdicts(facts); test.want == electing || test.want == idle {
 				if !slices.Equal(states, []string{test.want}) || !strings.Contains(why, test.says) || found[0].Severity != OK {
 					t.Errorf("the lease is %q since %s, with %+v; want %s", states, why, found, test.want)

@@ -232,6 +232,10 @@ func playWitnessed(t *testing.T, setUp, story string, seed uint64) {
 			if !w.named(words[1]).running {
 				do(words)
 			}
+		case "candidate":
+			// A new replica gets the time for an election.
+			w.since = w.now
+			do(words)
 		case "idle", "wanted":
 			w.isWanted, w.since = words[0] == "wanted", w.now
 		default:

@@ -103,7 +103,8 @@ func (c *leaseCase) firstReplicaTime() (first time.Time) {
 // isArriving reports whether a Pod is starting. While there is no candidate, a Pod that is about to register or to be replaced counts too.
 func (c *leaseCase) isArriving(pod *corev1.Pod) bool {
 	// Each deletion of a Pod that no node takes would otherwise hide an old outage anew.
-	if since := c.VacantSince(); pod.Spec.NodeName == "" && !since.IsZero() && c.Now.Sub(since) > podinfo.LongestStart {
+	isUnscheduled := pod.Spec.NodeName == "" && len(pod.Status.ContainerStatuses) == 0
+	if since := c.VacantSince(); isUnscheduled && !since.IsZero() && c.Now.Sub(since) > podinfo.LongestStart {
 		return false
 	}
 	if len(c.replicas) > 0 {

@@ -254,8 +254,8 @@ func TestVerdictAndReportAreTrueOnAControlPlane(t *testing.T) {
 					d := setup{timing: defaultTiming, strategy: v1alpha1.OldestMinorVersion, gates: gates}.startDay(seed+1, false)
 					w := &witness{World: d.World, t: t, isWanted: true, works: true}
 					w.began = w.reporter().clock()
-					for i := range 3 * time.Minute / dayStep {
-						if i*dayStep == time.Second {
+					for passed := time.Duration(0); passed < 3*time.Minute; passed += dayStep {
+						if passed == time.Second {
 							event.befall(d.machines[0])
 						}
 						d.measure(dayStep)

@@ -23,4 +23,20 @@
 #
 # A story is called story/SEED/KIND/LABELS/POD/NEIGHBOUR/ELECTION/ADOPTION/EVENTS.
 
-[]
+- changelog: "Read `status`, `list` or `explain` instead."
+  differences:
+  - '\S+ (later )?(admin|tenant) doctor: \[\S*\] (gate/gate-off|leaders/lease-electing|leaders/lease-idle|placement/leader-changing): note -> absent'
+  - 'story/\S+ later admin doctor: names \[\S+-lock\]: present -> absent'
+- changelog: "a lease without a leader is `Vacant` only in an outage"
+  differences:
+  - '(client-go|wrapped)/\S+ (admin|tenant) list: \[\S+\]\[\w+\]\.state: Vacant -> Moving'
+  - 'story/\S+ later admin list: \[\S+\]\[\w+\]\.state: Vacant -> Idle'
+  rare:
+  - 'story/\S+ later admin list: \[\S+\]\[\w+\]\.state: Vacant -> Moving'
+- changelog: "`list` and `doctor` read the workloads, Pods and histories of its namespace."
+  differences:
+  - '\S+ (later )?(admin|tenant) list( table)?: more requests for (daemonsets|deployments|leasehistories|pods|replicasets|statefulsets): .*'
+  - '\S+ (later )?(admin|tenant) doctor: (more requests for leasehistories|fewer requests for pods): .*'
+- changelog: "`drain` exits with 3 if a policy's selector misses a leader on the node."
+  differences:
+  - 'story/\S+ later admin drain: (exit code: 0 -> 3|names \[\S+-lock\]: present -> absent)'

@@ -170,6 +170,6 @@ func TestDryRunRecordsGaps(t *testing.T) {
 		t.Errorf("adoption would gain too little: %+v", total)
 	}
 	a.prints(0, "the dry run has measured", "adopt", "--all", "-n", a.ns, "--yes")
-	a.waitPolicy("orders", v1alpha1.PolicyDryRun, "dry run")
+	a.waitReadiness("orders", true, v1alpha1.PolicyDryRun, "dry run")
 	a.prints(0, "dry run (changes no Lease)", "status")
 }

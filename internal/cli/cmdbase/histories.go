@@ -58,6 +58,10 @@ func (o *Objects) Report(ctx context.Context, keys []types.NamespacedName, from 
 	var histories []report.History
 	for _, x := range o.Explain(ctx, keys) {
 		lease := o.View().Ledger.Known(x.Key).Lease
+		if o.Coordinator.DryRun && o.Coordinator.WatchesPods {
+			// The estimate needs the outlook that would apply without the dry run.
+			x.Failover = o.View().Ledger.Explain(x.Key, o.View().Settings, o.Now).Failover
+		}
 		histories = append(histories, report.HistoryOf(x, o.Verdict(x), history.UpToDate(o.Terms[x.Key], lease, x), o.Coordinator.DryRun))
 	}
 	return report.Of(histories, from, o.Now)

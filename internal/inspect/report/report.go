@@ -110,7 +110,7 @@ func HistoryOf(x *election.Explanation, verdict leadership.Verdict, terms []v1al
 	}
 	if isDryRun {
 		h.Adoption = new(downtime.ByExpiry)
-		if x.IsAdopted() && x.ObservedOnly == "" && (x.Leader() == "" || x.Failover.NoProof == "" || x.Failover.NoProof == protocol.NotRenewed) {
+		if x.IsAdopted() && x.ObservedOnly == "" && x.Failover.HasNoLastingObstacle() {
 			*h.Adoption = downtime.RecoveryWith(x.Failover)
 		}
 	}

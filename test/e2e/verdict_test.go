@@ -27,7 +27,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	verdicts "github.com/lease-coordinator/coordinator/internal/election/leadership"
@@ -42,7 +41,7 @@ func TestVerdictAgreesWithTheProcesses(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, clusterForPolicies(t))
 	coordinator := startCoordinators(t, a.ctx, a.node, 1)[0]
-	a.createAll(&v1alpha1.LeasePolicy{Namespace: a.ns, Name: "l", Spec: v1alpha1.LeasePolicySpec{Leases: []string{"l"}}})
+	a.createAll(a.policy("l", "leases: [l]"))
 	folder := t.TempDir()
 	database := filepath.Join(folder, "database")
 	start := func(name string) *framework.Candidate {
@@ -55,8 +54,7 @@ func TestVerdictAgreesWithTheProcesses(t *testing.T) {
 	agree := func(state verdicts.State, code int, hasLeader string) {
 		t.Helper()
 		a.eventually("the policy to say "+hasLeader, func() bool {
-			var policy v1alpha1.LeasePolicy
-			a.must(a.cluster.Client().Get(a.ctx, client.ObjectKey{Namespace: a.ns, Name: "l"}, &policy))
+			policy := a.storedPolicy("l")
 			condition := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyHasLeader)
 			return condition != nil && condition.Reason == hasLeader
 		})

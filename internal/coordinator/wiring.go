@@ -157,6 +157,13 @@ func (c *coordinator) configurationChanged(configuration *config.Configuration) 
 
 // tellConfiguration emits an event that says whether a changed configuration file was applied or rejected.
 func (c *coordinator) tellConfiguration(ctx context.Context, applied bool, note string) {
+	if !applied {
+		// The next renewal records the refusal on the lock. Whoever reacts to the event then finds it in status and doctor.
+		select {
+		case <-time.After(c.configuration.Configuration().RetryPeriod + time.Second):
+		case <-ctx.Done():
+		}
+	}
 	c.emitOnLock(ctx, func(lock *coordinationv1.Lease) {
 		if applied {
 			c.reconciler.Outcomes.Events.ConfigurationReloaded(lock, note)

@@ -41,6 +41,7 @@ func TestVerdictAgreesWithTheProcesses(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, clusterForPolicies(t))
 	coordinator := startCoordinators(t, a.ctx, a.node, 1)[0]
+	a.allowWorkers()
 	a.createAll(a.policy("l", "leases: [l]"))
 	folder := t.TempDir()
 	database := filepath.Join(folder, "database")

@@ -207,7 +207,7 @@ func (j *judge) decode(text []byte) error {
 		return err
 	case has("spec"):
 		return yaml.UnmarshalStrict(text, &corev1.Pod{})
-	case has("env"):
+	case has("env", "command"):
 		return yaml.UnmarshalStrict(text, &corev1.Container{})
 	case has("kube_kubeadm_apiserver_extra_args"):
 		// Kubespray's variables. The tests of test/kind/guide check their names and flags.

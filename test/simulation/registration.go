@@ -99,12 +99,13 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 	if e.Why == candidacy.Create {
 		notes := map[string]string{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations}
 		maps.Copy(notes, l.c.Annotations)
+		renewed := e.Renewed
 		if e.Resignation != "" {
 			notes[v1alpha1.ResignationAnnotation] = string(e.Resignation)
-			e.Renewed = 0
+			renewed = 0
 		}
 		return server.createCandidate(&coordinationv1beta1.LeaseCandidate{
-			Namespace: namespace, Name: name, Labels: l.c.onHost(), Annotations: notes, Spec: l.spec(e.Renewed)})
+			Namespace: namespace, Name: name, Labels: l.c.onHost(), Annotations: notes, Spec: l.spec(renewed)})
 	}
 	old := server.candidates[name]
 	switch {

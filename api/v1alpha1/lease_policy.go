@@ -281,7 +281,7 @@ const (
 	PolicyLeaderElected = "LeaderElected"
 	// PolicyNoLeader says that a lease should have a leader and has none, or does not exist.
 	PolicyNoLeader = "NoLeader"
-	// PolicyLeaderChanging says that a lease is between two leaders, and that the next one is not overdue.
+	// PolicyLeaderChanging says that a lease is between two leaders. The next one is not overdue.
 	PolicyLeaderChanging = "LeaderChanging"
 	// PolicyIdle says that a lease has no leader because no replica wants it. Every other lease has its leader.
 	PolicyIdle = "Idle"

@@ -27,13 +27,6 @@ const LongestStart = 5 * time.Minute
 // HasLeft reports whether a Pod is being deleted, or has succeeded or failed.
 func HasLeft(pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil || Finished(pod) }
 
-// IsDisrupted reports whether a Pod is evicted or preempted, or is removed with its node. Its workload then still wants it.
-func IsDisrupted(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue
-	})
-}
-
 // IsStarting reports whether a recently created Pod is not running and ready yet, and has not failed so far.
 func IsStarting(pod *corev1.Pod, now time.Time) bool {
 	isRunning := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })

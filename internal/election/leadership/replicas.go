@@ -32,10 +32,11 @@ func (c *leaseCase) isGone(s *election.Standing) bool {
 		return pod != nil && (podinfo.HasLeft(pod) || s.Pod.OneOff && !podinfo.HasFailed(pod) && !podinfo.IsStarting(pod, c.Now))
 	}
 	if s.IsLeftBehind() {
-		// A Job's failed Pod never comes back. A replica in a crash loop does, and is then the last leader.
+		// A Job's failed Pod never comes back. A replica in a crash loop does, and is then the last leader. One that is unhealthy still runs,
+		// and waits to lead.
 		fate := c.fateOf(s)
-		wasSucceeded := fate == podUnknown && s.Resignation() != protocol.Unhealthy && c.lastLeaderLeftOnPurpose()
-		return s.Resignation() == protocol.Withdrawn || hasSucceededOnce(c.Explanation) || fate == podHasLeft || wasSucceeded
+		isDone := hasSucceededOnce(c.Explanation) || fate == podUnknown && c.lastLeaderLeftOnPurpose()
+		return s.Resignation() == protocol.Withdrawn || fate == podHasLeft || isDone && s.Resignation() != protocol.Unhealthy
 	}
 	// Check the timestamps too, because the State of a barred or expired candidate does not say whether it answers pings.
 	isExpired := c.Now.Sub(s.Renewed) > c.CandidateTTL

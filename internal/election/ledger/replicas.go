@@ -83,7 +83,10 @@ func (l *Ledger) followReplicas(key types.NamespacedName, state *lease, now time
 // WorkloadsToRead returns the namespaces whose workloads are due to be read and passed to SeeWorkloads, in order.
 func (l *Ledger) WorkloadsToRead(now time.Time) (namespaces []string) {
 	for key, d := range l.deserted { //ordered: sorted below
-		if !now.Before(d.nextRead) {
+		// Somebody holds such a lease by plain election, as after unadopt.
+		state := l.leases[key]
+		isLedOtherwise := !state.coordinated() && now.Before(state.observed.NotBefore())
+		if !now.Before(d.nextRead) && !isLedOtherwise {
 			d.nextRead = now.Add(min(max(now.Sub(d.since), minWorkloadsPeriod), maxWorkloadsPeriod))
 			l.deserted[key] = d
 			namespaces = append(namespaces, l.podNamespaceOf(key))

@@ -16,13 +16,6 @@ package strategy
 
 import (
 	"cmp"
-	"fmt"
-	"strconv"
-	"time"
-
-	"github.com/blang/semver/v4"
-
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // EmulationVersion is the name of the first key of strategies that keep the leader from being newer than the oldest
@@ -41,9 +34,8 @@ type Key struct {
 	Name string
 	// RanksAs is EmulationVersion, IsHolder or AnyVersion for a key that is one of these under another name.
 	RanksAs string
-	// Value is a bool (false is the smaller), int64, uint64, float64 (NaN is the smallest), string, time.Time,
-	// time.Duration or *semver.Version.
-	Value any
+	// Value is never nil.
+	Value Value
 	// Descending puts the larger value first. It depends on the strategy and the key's place alone.
 	Descending bool
 	// Guess is set for a key that only predicts which candidate will stay longest. It breaks a tie, and is not worth a long vacancy.
@@ -53,7 +45,7 @@ type Key struct {
 func (k Key) ranksAs(name string) bool { return cmp.Or(k.RanksAs, k.Name) == name }
 
 func (k Key) ordersVersions() bool {
-	_, isVersion := k.Value.(*semver.Version)
+	_, isVersion := k.Value.(Semver)
 	return isVersion || k.ranksAs(EmulationVersion) || k.ranksAs(AnyVersion)
 }
 
@@ -61,19 +53,7 @@ func (k Key) ordersVersions() bool {
 func (k Key) String() string { return k.Name + "=" + k.Text() }
 
 // Text returns the value for people.
-func (k Key) Text() string {
-	switch v := k.Value.(type) {
-	case string:
-		return strconv.Quote(v)
-	case time.Time:
-		return v.UTC().Format(time.RFC3339Nano)
-	case *semver.Version:
-		if protocol.IsUnreleased(v.String()) {
-			return none
-		}
-	}
-	return fmt.Sprint(k.Value)
-}
+func (k Key) Text() string { return k.Value.text() }
 
 // Compare orders candidates by their keys: negative if a is the better, 0 if neither is. It is a total order over
 // whatever the keys are: where values are of different types, which no strategy should return, the type decides.
@@ -89,44 +69,6 @@ func Compare(a, b []Key) int {
 		return d
 	}
 	return cmp.Compare(len(a), len(b))
-}
-
-func compareValues(a, b any) int {
-	switch a := a.(type) {
-	case *semver.Version:
-		if b, same := b.(*semver.Version); same {
-			return compareVersions(a, b)
-		}
-	case bool:
-		if b, same := b.(bool); same {
-			return cmp.Compare(number(a), number(b))
-		}
-	case int64:
-		if b, same := b.(int64); same {
-			return cmp.Compare(a, b)
-		}
-	case uint64:
-		if b, same := b.(uint64); same {
-			return cmp.Compare(a, b)
-		}
-	case float64:
-		if b, same := b.(float64); same {
-			return cmp.Compare(a, b)
-		}
-	case string:
-		if b, same := b.(string); same {
-			return cmp.Compare(a, b)
-		}
-	case time.Time:
-		if b, same := b.(time.Time); same {
-			return a.Compare(b)
-		}
-	case time.Duration:
-		if b, same := b.(time.Duration); same {
-			return cmp.Compare(a, b)
-		}
-	}
-	return cmp.Compare(fmt.Sprintf("%T", a), fmt.Sprintf("%T", b))
 }
 
 func number(b bool) int {

@@ -41,5 +41,5 @@ func (NewestBinaryVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key, e
 	if err := c.Binary.valid("binaryVersion"); err != nil {
 		return keys, err
 	}
-	return append(keys, Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true}), nil
+	return append(keys, Key{Name: "binaryVersion", Value: Semver{&c.Binary.Semver}, Descending: true}), nil
 }

@@ -48,6 +48,6 @@ func (OldestEmulationVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key
 		return keys, err
 	}
 	return append(keys,
-		Key{Name: EmulationVersion, Value: &c.Emulation.Semver},
-		Key{Name: "binaryVersion", Value: &c.Binary.Semver}), nil
+		Key{Name: EmulationVersion, Value: Semver{&c.Emulation.Semver}},
+		Key{Name: "binaryVersion", Value: Semver{&c.Binary.Semver}}), nil
 }

@@ -55,9 +55,9 @@ func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, er
 		minor = &semver.Version{Major: minor.Major, Minor: minor.Minor}
 	}
 	return append(keys,
-		Key{Name: EmulationVersion, Value: minor},
-		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
-		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true, Guess: true},
-		Key{Name: "onHoldersNode", Value: c.IsOn(e.HolderNode)},
-		Key{Name: "created", Value: c.Created, Descending: true, Guess: true}), nil
+		Key{Name: EmulationVersion, Value: Semver{minor}},
+		Key{Name: IsHolder, Value: Bool(c.Name == e.Holder), Descending: true},
+		Key{Name: "binaryVersion", Value: Semver{&c.Binary.Semver}, Descending: true, Guess: true},
+		Key{Name: "onHoldersNode", Value: Bool(c.IsOn(e.HolderNode))},
+		Key{Name: "created", Value: Time(c.Created), Descending: true, Guess: true}), nil
 }

@@ -40,6 +40,6 @@ func (Rollout) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
 		rolledOut = c.Pod.Revision.RolledOut
 	}
 	return append(keys,
-		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
-		Key{Name: "rolledOut", Value: rolledOut, Descending: true}), nil
+		Key{Name: IsHolder, Value: Bool(c.Name == e.Holder), Descending: true},
+		Key{Name: "rolledOut", Value: Time(rolledOut), Descending: true}), nil
 }

@@ -52,9 +52,9 @@ func (Spread) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
 		return keys, err
 	}
 	return append(keys,
-		Key{Name: EmulationVersion, Value: &emulation.Semver},
-		Key{Name: "binaryVersion", Value: &c.Binary.Semver},
-		Key{Name: "staysWhileOthersMove", Value: e.Load.Moving && c.Name == e.Holder, Descending: true},
-		Key{Name: "leasesOnNode", Value: int64(e.Load.ByNode[cmp.Or(c.Node, c.Name)])},
-		Key{Name: "leasesInZone", Value: int64(e.Load.ByZone[c.Zone])}), nil
+		Key{Name: EmulationVersion, Value: Semver{&emulation.Semver}},
+		Key{Name: "binaryVersion", Value: Semver{&c.Binary.Semver}},
+		Key{Name: "staysWhileOthersMove", Value: Bool(e.Load.Moving && c.Name == e.Holder), Descending: true},
+		Key{Name: "leasesOnNode", Value: Int(e.Load.ByNode[cmp.Or(c.Node, c.Name)])},
+		Key{Name: "leasesInZone", Value: Int(e.Load.ByZone[c.Zone])}), nil
 }

@@ -35,5 +35,5 @@ func (Sticky) Traits() Traits { return Traits{KeepsHolder: true} }
 
 // Keys implements Strategy. Every candidate can be ranked.
 func (Sticky) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
-	return append(keys, Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true}), nil
+	return append(keys, Key{Name: IsHolder, Value: Bool(c.Name == e.Holder), Descending: true}), nil
 }

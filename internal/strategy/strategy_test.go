@@ -216,12 +216,12 @@ func TestVersionsAsPeopleHaveThem(t *testing.T) {
 }
 
 func TestCompareKeys(t *testing.T) {
-	v := func(text string) *semver.Version { return new(semver.MustParse(text)) }
+	v := func(text string) Semver { return Semver{new(semver.MustParse(text))} }
 	early := time.Unix(1, 0)
 	// Each pair has the smaller first.
-	for _, pair := range [][2]any{
-		{false, true}, {int64(-1), int64(1)}, {uint64(0), uint64(1 << 63)}, {-0.5, 0.25}, {math.NaN(), math.Inf(-1)},
-		{"a", "b"}, {early, early.Add(1)}, {time.Second, time.Minute}, {v("1.9.0"), v("1.10.0")},
+	for _, pair := range [][2]Value{
+		{Bool(false), Bool(true)}, {Int(-1), Int(1)}, {Uint(0), Uint(1 << 63)}, {Float(-0.5), Float(0.25)}, {Float(math.NaN()), Float(math.Inf(-1))},
+		{String("a"), String("b")}, {Time(early), Time(early.Add(1))}, {Duration(time.Second), Duration(time.Minute)}, {v("1.9.0"), v("1.10.0")},
 	} {
 		a, b := []Key{{Value: pair[0]}}, []Key{{Value: pair[1]}}
 		if Compare(a, b) != -1 || Compare(b, a) != 1 || Compare(a, a) != 0 || Compare(b, b) != 0 {
@@ -233,21 +233,21 @@ func TestCompareKeys(t *testing.T) {
 		}
 	}
 	// What no strategy returns has an order, too.
-	if a, b := []Key{{Value: int64(1)}}, []Key{{Value: "1"}}; Compare(a, b) != -Compare(b, a) || Compare(a, b) == 0 {
+	if a, b := []Key{{Value: Int(1)}}, []Key{{Value: String("1")}}; Compare(a, b) != -Compare(b, a) || Compare(a, b) == 0 {
 		t.Error("values of different types have no order")
 	}
-	if a, b := []Key{{Value: "a"}}, []Key{{Value: "a"}, {Value: "b"}}; Compare(a, b) != -1 || Compare(b, a) != 1 {
+	if a, b := []Key{{Value: String("a")}}, []Key{{Value: String("a")}, {Value: String("b")}}; Compare(a, b) != -1 || Compare(b, a) != 1 {
 		t.Error("lists of different length have no order")
 	}
 }
 
 func TestKeyText(t *testing.T) {
 	for want, key := range map[string]Key{
-		`zone="eu \"a\""`:              {Name: "zone", Value: `eu "a"`},
-		"binaryVersion=1.2.3-rc.1":     {Name: "binaryVersion", Value: new(ParseVersion("v1.2.3-rc.1").Semver)},
-		"created=2030-01-02T03:04:05Z": {Name: "created", Value: time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)},
-		"isHolder=true":                {Name: "isHolder", Value: true},
-		"leasesOnNode=3":               {Name: "leasesOnNode", Value: int64(3)},
+		`zone="eu \"a\""`:              {Name: "zone", Value: String(`eu "a"`)},
+		"binaryVersion=1.2.3-rc.1":     {Name: "binaryVersion", Value: Semver{new(ParseVersion("v1.2.3-rc.1").Semver)}},
+		"created=2030-01-02T03:04:05Z": {Name: "created", Value: Time(time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC))},
+		"isHolder=true":                {Name: "isHolder", Value: Bool(true)},
+		"leasesOnNode=3":               {Name: "leasesOnNode", Value: Int(3)},
 	} {
 		if got := key.String(); got != want {
 			t.Errorf("got %s, want %s", got, want)

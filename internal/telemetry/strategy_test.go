@@ -36,7 +36,7 @@ func (failing) Name() coordinationv1.CoordinatedLeaseStrategy { return "example.
 func (failing) Traits() strategy.Traits { return strategy.Traits{} }
 
 func (f failing) Keys(keys []strategy.Key, _ *strategy.Candidate, _ *strategy.Election) ([]strategy.Key, error) {
-	return append(keys, strategy.Key{Name: "k", Value: int64(1)}), f.err
+	return append(keys, strategy.Key{Name: "k", Value: strategy.Int(1)}), f.err
 }
 
 func TestMeasuredStrategyCountsFailures(t *testing.T) {
@@ -57,7 +57,7 @@ func TestMeasuredStrategyCountsFailures(t *testing.T) {
 			if value, found := gather(t, registry)[series]; !found || value != 0 {
 				t.Errorf("before: %v, found %t", value, found)
 			}
-			before := []strategy.Key{{Name: "first", Value: "x"}}
+			before := []strategy.Key{{Name: "first", Value: strategy.String("x")}}
 			got, err := s.Keys(before, nil, nil)
 			want, _ := failing{test.err}.Keys(before, nil, nil)
 			if !reflect.DeepEqual(got, want) || err != test.err {

@@ -234,10 +234,10 @@ func keysOf(c *election.Standing, prioritized bool) []Key {
 // wireValue keeps values that JSON has a type for, and turns others into strings.
 func wireValue(k strategy.Key) any {
 	switch v := k.Value.(type) {
-	case bool, int64, uint64, string:
+	case strategy.Bool, strategy.Int, strategy.Uint, strategy.String:
 		return v
-	case float64:
-		if !math.IsNaN(v) && !math.IsInf(v, 0) {
+	case strategy.Float:
+		if !math.IsNaN(float64(v)) && !math.IsInf(float64(v), 0) {
 			return v
 		}
 	}

@@ -230,12 +230,12 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 func TestWireValues(t *testing.T) {
 	v := semver.MustParse("1.2.3-rc.1")
 	for _, test := range []struct {
-		value any
+		value strategy.Value
 		want  string
 	}{
-		{true, "true"}, {int64(-1), "-1"}, {uint64(math.MaxUint64), "18446744073709551615"}, {"a \"b\"", `"a \"b\""`},
-		{1.5, "1.5"}, {math.NaN(), `"NaN"`}, {math.Inf(1), `"+Inf"`}, {&v, `"1.2.3-rc.1"`},
-		{t0, `"2026-03-02T10:00:00Z"`}, {90 * time.Second, `"1m30s"`},
+		{strategy.Bool(true), "true"}, {strategy.Int(-1), "-1"}, {strategy.Uint(math.MaxUint64), "18446744073709551615"}, {strategy.String("a \"b\""), `"a \"b\""`},
+		{strategy.Float(1.5), "1.5"}, {strategy.Float(math.NaN()), `"NaN"`}, {strategy.Float(math.Inf(1)), `"+Inf"`}, {strategy.Semver{Version: &v}, `"1.2.3-rc.1"`},
+		{strategy.Time(t0), `"2026-03-02T10:00:00Z"`}, {strategy.Duration(90 * time.Second), `"1m30s"`},
 	} {
 		got, err := json.Marshal(wireValue(strategy.Key{Value: test.value}))
 		if err != nil || string(got) != test.want {

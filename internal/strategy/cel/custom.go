@@ -133,25 +133,25 @@ func (x *expression) evaluate(vars *variables) (ref.Val, error) {
 }
 
 // native returns a value of one of the types that a key may have.
-func (x *expression) native(result ref.Val) (any, error) {
+func (x *expression) native(result ref.Val) (strategy.Value, error) {
 	switch v := result.(type) {
 	case types.Int:
-		return int64(v), nil
+		return strategy.Int(v), nil
 	case types.Uint:
-		return uint64(v), nil
+		return strategy.Uint(v), nil
 	case types.Double:
 		if math.IsNaN(float64(v)) {
 			return nil, x.failure("is not a number (NaN)")
 		}
-		return float64(v), nil
+		return strategy.Float(v), nil
 	case types.String:
-		return string(v), nil
+		return strategy.String(v), nil
 	case types.Timestamp:
-		return v.Time, nil
+		return strategy.Time(v.Time), nil
 	case types.Duration:
-		return v.Duration, nil
+		return strategy.Duration(v.Duration), nil
 	case kubecel.Semver:
-		return &v.Version, nil
+		return strategy.Semver{Version: &v.Version}, nil
 	}
 	return nil, x.failure(fmt.Sprintf("is of type %s, which has no order", result.Type().TypeName()))
 }

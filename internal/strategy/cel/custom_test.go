@@ -129,12 +129,12 @@ func TestKeys(t *testing.T) {
 		`type(candidate) == type(lease) ? 0 : 1`:                         int64(1),
 	} {
 		t.Run(expression, func(t *testing.T) {
-			before := []strategy.Key{{Name: "before", Value: true}}
+			before := []strategy.Key{{Name: "before", Value: strategy.Bool(true)}}
 			got, err := preferring(t, expression).Keys(before, someone(), theElection())
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(got) != 2 || !reflect.DeepEqual(got[1].Value, want) || got[0] != before[0] || got[1].Descending {
+			if len(got) != 2 || !reflect.DeepEqual(got[1].Value, valueOf(want)) || got[0] != before[0] || got[1].Descending {
 				t.Errorf("got %v, want %v (%T)", got, want, want)
 			}
 		})
@@ -149,7 +149,7 @@ func TestKeys(t *testing.T) {
 		}
 		want := []any{int64(0), int64(0), int64(0), int64(1), "next", "", int64(0), "", "", int64(1), int64(1)}
 		for i, key := range keys {
-			if key.Value != want[i] {
+			if key.Value != valueOf(want[i]) {
 				t.Errorf("%v, want %v", key, want[i])
 			}
 		}
@@ -179,7 +179,7 @@ func TestEligible(t *testing.T) {
 	if keys, err := s.Keys(nil, someone(), theElection()); err != nil || len(keys) != 0 {
 		t.Errorf("got %v, %v", keys, err)
 	}
-	before := []strategy.Key{{Name: "before", Value: true}}
+	before := []strategy.Key{{Name: "before", Value: strategy.Bool(true)}}
 	keys, err := s.Keys(before, &strategy.Candidate{Name: "x"}, theElection())
 	if len(keys) != 1 {
 		t.Errorf("got %v", keys)
@@ -214,7 +214,7 @@ func TestFailures(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := compile(t, Definition{Name: "example.com/Test", Eligible: test.eligible, Prefer: []string{"0", test.prefer}})
-			before := []strategy.Key{{Name: "before", Value: true}}
+			before := []strategy.Key{{Name: "before", Value: strategy.Bool(true)}}
 			keys, err := s.Keys(before, someone(), theElection())
 			if len(keys) != 1 {
 				t.Errorf("got keys %v", keys)
@@ -320,7 +320,28 @@ func TestConcurrentUse(t *testing.T) {
 func TestNodeOfACandidateThatIsNamedAfterItsPod(t *testing.T) {
 	c := &strategy.Candidate{Node: "web-0"}
 	keys, err := rankingBy(t, "candidate.node").Keys(nil, c.PlacedByPod("n1", "a"), &strategy.Election{})
-	if err != nil || keys[0].Value != "n1" {
+	if err != nil || keys[0].Value != strategy.String("n1") {
 		t.Errorf("got %v, %v; want n1", keys, err)
 	}
+}
+
+// valueOf returns the value of a key for one that a table states in Go's own types; nil if there is none.
+func valueOf(value any) strategy.Value {
+	switch v := value.(type) {
+	case int64:
+		return strategy.Int(v)
+	case uint64:
+		return strategy.Uint(v)
+	case float64:
+		return strategy.Float(v)
+	case string:
+		return strategy.String(v)
+	case time.Time:
+		return strategy.Time(v)
+	case time.Duration:
+		return strategy.Duration(v)
+	case *semver.Version:
+		return strategy.Semver{Version: v}
+	}
+	return nil
 }

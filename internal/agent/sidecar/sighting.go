@@ -53,9 +53,9 @@ func isHeldIn(pod *corev1.Pod, l *coordinationv1.Lease) bool {
 
 // sighting is what a sidecar that only watches has last seen of the Lease. The zero value has seen nothing.
 type sighting struct {
-	lease  protocol.Lease
-	holder candidate.Holder
-	// isOwn is set if the holder runs in this Pod. until is when the holder's claim ends.
+	tracker protocol.Tracker
+	holder  candidate.Holder
+	// isOwn is set if the holder runs in this Pod. until is when the sighting is stale: at the end of the holder's claim, if there is one.
 	isOwn bool
 	until time.Time
 }
@@ -63,13 +63,14 @@ type sighting struct {
 // after returns the sighting of a Lease that was read at now. It refuses a holder that may or may not run in this Pod.
 func (s sighting) after(l *coordinationv1.Lease, pod *corev1.Pod, now time.Time) (sighting, error) {
 	lease := protocol.Read(l)
-	next := sighting{lease: lease, holder: candidate.Holder{Seen: now}, until: now.Add(protocol.DefaultClaim)}
+	next := sighting{tracker: s.tracker, holder: candidate.Holder{Seen: now}, until: now.Add(protocol.DefaultClaim)}
+	next.tracker.See(lease, now)
 	// A plain elector leads from its first write, which looks like an appointment.
 	isPlainAcquisition := lease.Appointment() && !lease.Coordinated && lease.Token == ""
 	if protocol.HeldBy(l) == "" || !protocol.HolderLeads(l) && !isPlainAcquisition {
 		return next, nil
 	}
-	next.isOwn, next.until = isHeldIn(pod, l), now.Add(lease.Claim())
+	next.isOwn, next.until = isHeldIn(pod, l), next.tracker.Claim.End()
 	if !next.isOwn && lease.Pod() == (protocol.Pod{}) && podinfo.NamesOnlyNode(lease.Holder, pod) {
 		return next, fmt.Errorf("holder %q of Lease %s names only node %s, so it could be any Pod there; make the program use its Pod's name as its identity",
 			lease.Holder, l.Name, pod.Spec.NodeName)
@@ -78,18 +79,12 @@ func (s sighting) after(l *coordinationv1.Lease, pod *corev1.Pod, now time.Time)
 	if lease.Acquired != 0 {
 		next.holder.Since = lease.Acquired.Time()
 	}
-	if isSameTerm := s.holder.Identity == lease.Holder && s.lease.Acquired == lease.Acquired; isSameTerm {
+	if isSameTerm := s.holder.Identity == lease.Holder && s.tracker.Last.Acquired == lease.Acquired; isSameTerm {
 		next.holder.Version = s.holder.Version
-		if s.lease.Renewed == lease.Renewed {
-			next.until = s.until
-		}
 	}
 	if next.isOwn {
 		next.holder.Pod = pod.Name
-		// The holder has this clock too, so a renewal that is seen late, or for the first time, counts only from when it was made.
-		if age := now.Sub(lease.Renewed.Time()); age > 0 && now.Add(lease.Claim()-age).Before(next.until) {
-			next.until = now.Add(lease.Claim() - age)
-		}
+		next.until = next.tracker.EndOnHoldersClock()
 	}
 	return next, nil
 }

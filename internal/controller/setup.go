@@ -31,8 +31,13 @@ import (
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-// SetupWithManager adds the controller and its watches of Leases to a manager. Those of candidates begin with Follow. The watches
-// run on standbys, too: the controller does not use the manager's own leader election, but Process.Act.
+// SetupWithManager adds the election controller to a manager. Two kinds of watch feed its ledger:
+//
+//   - Leases: watchLeases makes these watches, and the manager starts them.
+//   - LeaseCandidates: Follow starts one for each kind, once capabilities.Prober has found that the API server serves the kind. A feature
+//     gate can change that at any time, so the manager cannot own these watches.
+//
+// All watches run on standbys, too: the controller does not use the manager's own leader election, but Process.Act.
 func (r *Reconciler) SetupWithManager(mgr manager.Manager) error {
 	for _, w := range r.watchLeases() {
 		if err := mgr.Add(w); err != nil {

@@ -169,7 +169,7 @@ Leases last 15 s, which is client-go's usual setting. The table has medians; [%s
 
 All figures on this page are of commit %s, from one run of `+"`%s`"+`.
 
-![The time without a leader after a crash, an exit, a hand-off and a rolling restart](%s.svg)
+![The time without a leader after a crash, an exit, a hand-off and a node-by-node restart](%s.svg)
 
 | |`, runtime.NumCPU(), name, name, r.commit, r.command, name)
 	systems := slices.Concat(ours, peers)
@@ -219,11 +219,11 @@ leader's work to the start of the next leader's work.
 |---|---|
 | first election | The first candidate starts, and the time is measured from its start. In the column "adopted", the lease is adopted only after this first election. Without a coordinator, the library first waits for one lease duration, in case a running leader's Lease was deleted |
 | better candidate | A candidate with an older version starts, and replaces the leader. "Until it leads" is measured from the start of that candidate |
-| exit | The leader gets SIGTERM and releases its lease. This row and the rolling restarts use a lease on which no leader has died |
+| exit | The leader gets SIGTERM and releases its lease. This row and the node-by-node restarts use a lease on which no leader has died |
 | exit, after one without release | The same, more than 15 s after the leader before has exited without a release, and has not been restarted. Unless that exit was reported, the process may only be paused, so the coordinator [doubts every release](../contributing/rules.md#rule-18) until its LeaseCandidate is gone |
 | exit, soon after a crash | The leader gets SIGTERM and releases its lease, only 6 to 10 s after it took over from a crashed leader. Unless the crash was reported, the former leader may have written that release if it uses client-go. So this project's coordinator first gives the leader two renewal intervals to renew |
 | crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. The page on performance has [the figures with real kubelets](performance.md#failover) |
-| rolling restart | The replicas are replaced one by one, oldest first. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
+| node-by-node restart | The replicas are replaced one by one, oldest first, as when nodes are restarted in turn. A Deployment does not keep that order. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
 | two leaders at once | How often two programs worked at the same time. The count covers all scenarios above |
 | two leaders after the Lease is deleted | The same count for one more scenario. Plain electors, adopted or not, run the same race to create the Lease, and [two lead](../concepts/protocol.md#overlaps) if a standby wins. So a difference between adopted and plain election is luck |
 

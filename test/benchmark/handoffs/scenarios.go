@@ -48,8 +48,8 @@ const (
 	// deleted is only about who works at once, within deletedTime of the deletion of the Lease.
 	deleted = "Lease deleted"
 	// rolling3 is for how long nobody works while three replicas are replaced one by one, and rolling9 the same for nine.
-	rolling3 = "rolling restart of 3"
-	rolling9 = "rolling restart of 9"
+	rolling3 = "node-by-node restart of 3"
+	rolling9 = "node-by-node restart of 9"
 )
 
 // measures are all of them, in the order of the table.
@@ -270,7 +270,7 @@ func (g *group) deleted(ctx context.Context, leader *framework.Candidate) (*fram
 	return leader, g.adopt(ctx)
 }
 
-// rolling replaces replicas one by one, each as soon as its successor is ready, as a Deployment does.
+// rolling replaces replicas one by one, the oldest first, as a restart of one node after another does.
 func (g *group) rolling(ctx context.Context, leader *framework.Candidate, scenario string, replicas int) (*framework.Candidate, error) {
 	old := []*framework.Candidate{leader}
 	for range replicas - 1 {

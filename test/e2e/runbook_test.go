@@ -89,13 +89,13 @@ func TestRunbook(t *testing.T) {
 	}
 }
 
-// TestRunbookFlags: the gates and the runbook's optional settings are the flags of config/samples/kubeadm.
+// TestRunbookFlags: the gates and the runbook's optional setting are the flags of config/samples/kubeadm.
 func TestRunbookFlags(t *testing.T) {
 	t.Parallel()
 	var configuration guide.Flags
 	for _, block := range []struct{ path, sentence string }{
 		{"docs/tasks/feature-gates.md", "## Turn on the gates"},
-		{"docs/tasks/upgrade-runbook.md", "Two more settings are optional"},
+		{"docs/tasks/upgrade-runbook.md", "A shorter retry period is optional"},
 	} {
 		page, err := guide.Read(block.path)
 		if err != nil {

@@ -160,7 +160,7 @@ func startHosts(t *testing.T, s system) *hosts {
 	if s.ours && h.gated() {
 		h.installCoordinators(t, image.Name)
 	}
-	flags := []guide.Flags{h.runbook.flags(t, "Two more settings are optional")}
+	flags := []guide.Flags{h.runbook.flags(t, "A shorter retry period is optional")}
 	if h.gated() {
 		flags = append(flags, h.gates.flags(t, turnOn))
 	}

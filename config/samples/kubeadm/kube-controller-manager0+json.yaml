@@ -13,10 +13,10 @@
 # limitations under the License.
 
 # kubeadm: --patches. Makes kube-controller-manager register a LeaseCandidate and lead only while it is named.
-# The second gate is alpha; remove it before Kubernetes 1.36. docs/tasks/upgrade-runbook.md has its price, and that of the retry period.
+# docs/tasks/upgrade-runbook.md has the price of the retry period.
 - op: add
   path: /spec/containers/0/command/-
-  value: --feature-gates=CoordinatedLeaderElection=true,ControllerManagerReleaseLeaderElectionLockOnExit=true
+  value: --feature-gates=CoordinatedLeaderElection=true
 - op: add
   path: /spec/containers/0/command/-
   value: --leader-elect-retry-period=500ms

@@ -50,7 +50,7 @@ landing_e2e=(
 )
 
 # The end-to-end tests of make test-releases.
-releases_e2e=(TestReleases TestSkewedUpgradeOfBinaries)
+releases_e2e=(TestReleases TestKubernetesSpecs TestSkewedUpgradeOfBinaries)
 
 # Every test that reports to docs/reference/compatibility.md. make test-e2e names one that is missing here.
 compatibility_e2e=(

@@ -84,8 +84,9 @@ const onReleases = `
 ` + "`make test-releases`" + ` runs the real kube-apiserver, kube-controller-manager and kube-scheduler of each Kubernetes release, without
 version emulation. On each release, the test also applies every manifest and policy, installs the chart, and checks the CRDs'
 validation rules. The one exception is the optional ` + "`config/policy/requests`" + `: it uses MutatingAdmissionPolicies, so it needs
-Kubernetes 1.36 or later. The rows of 1.38 are from its release candidate v1.38.0-rc.0, compiled from source, with the feature gates
-that are on by default there, such as ` + "`ShardedListAndWatch`" + `. An upgrade of real binaries from 1.37 was run too.
+Kubernetes 1.36 or later. The rows of 1.38 are from v1.38.0, compiled from source, with the feature gates
+that are on by default there, such as ` + "`ShardedListAndWatch`" + `. On 1.38, the test also upgrades real binaries from 1.37,
+and runs Kubernetes' own six end-to-end specs of coordinated leader election, unchanged, against this coordinator.
 
 kube-controller-manager and kube-scheduler can be candidates only in Kubernetes 1.32 or later. Kubernetes 1.30 has no LeaseCandidate
 API. Kubernetes 1.31 has only version v1alpha1 of that API, which the coordinator does not support.

@@ -127,6 +127,10 @@ const (
 	// writes it, and leaves it out while all Pods are equal.
 	SuccessorsAnnotation = Group + "/successors"
 
+	// SecondTurnAnnotation lists the host names for which the lease is reserved once more, if none of the successors has acquired it.
+	// The coordinator writes it.
+	SecondTurnAnnotation = Group + "/second-turn"
+
 	// MatchedPodAnnotation is "<identity> <name of the Pod>": the Pod that the coordinator has matched to a holder whose identity does
 	// not begin with that name and an underscore. Fencing policies read it. It only counts while it begins with the holderIdentity.
 	MatchedPodAnnotation = Group + "/matched-pod"
@@ -225,7 +229,7 @@ func LeaseAnnotations() []string {
 		PausedAnnotation, RevokedHolderAnnotation, RecordAnnotation, OnceAnnotation, ReleasesAnnotation, LastChangeAnnotation,
 		HandoffToAnnotation, HandoffFromAnnotation, HandoffUntilAnnotation, HandoffHoldUntilAnnotation, HandoffByAnnotation,
 		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
-		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation,
+		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation, SecondTurnAnnotation,
 		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation, MatchedPodAnnotation, SettingsAnnotation, HeadStartAnnotation,
 		StoppingUntilAnnotation,
 	}

@@ -12,11 +12,12 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# Reserves a vacant, adopted Lease for the successors that the coordinator has written on it, for 5 s.
+# Reserves a vacant, adopted Lease for the successors that the coordinator has written on it, for 5 s. If the Lease states a second turn, it
+# is then reserved for those Pods for as long again.
 #
-# It fails open. It needs no coordinator, and the window is closed at both ends, so an elector is refused for at most the window and 0.5 s,
-# whatever its clock says. The window is 5 s, or as long as the Lease states, up to the electors' lease duration. The coordinator states
-# more for electors that poll less often, and to give the next best Pods a turn.
+# It fails open. It needs no coordinator, and the window is closed at both ends, so an elector is refused for at most the turns and 0.5 s,
+# whatever its clock says. A turn lasts 5 s, or as long as the Lease states for electors that poll less often. Together, the turns last
+# no longer than the electors' lease duration.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -52,11 +53,17 @@ spec:
     expression: timestamp(object.spec.renewTime) - timestamp(oldObject.spec.renewTime) - duration(string(variables.claim) + 's')
   - name: stated
     expression: oldObject.metadata.annotations[?'lease-coordinator.dev/reservation-seconds'].orValue('')
+  - name: turn
+    expression: "[5, string(variables.stated).matches('^[0-9]{1,4}$') ? int(variables.stated) : 0].max()"
+  - name: secondTurn
+    expression: oldObject.metadata.annotations[?'lease-coordinator.dev/second-turn'].orValue('')
   - name: window
     expression: >-
-      [5, int([string(variables.stated).matches('^[0-9]{1,4}$') ? int(variables.stated) : 0, int(object.spec.?leaseDurationSeconds.orValue(0))].min())].max()
+      [5, int([int(variables.turn) * (variables.secondTurn == '' ? 1 : 2), int(object.spec.?leaseDurationSeconds.orValue(0))].min())].max()
   - name: successors
-    expression: oldObject.metadata.annotations['lease-coordinator.dev/successors'].split(',')
+    expression: >-
+      string(variables.secondTurn == '' || variables.vacantFor < duration(string(variables.turn) + 's') - duration('200ms')
+        ? oldObject.metadata.annotations['lease-coordinator.dev/successors'] : variables.secondTurn).split(',')
   # A Pod's token names it. Without one, the longest host counts that begins the identity; those with a "!" are refused.
   - name: pod
     expression: request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'].orValue([])

@@ -120,11 +120,15 @@ linters:
         election:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/*.go"]
-          allow: [*api, &trial github.com/lease-coordinator/coordinator/internal/candidacy/trial, github.com/lease-coordinator/coordinator/internal/election/announced, github.com/lease-coordinator/coordinator/internal/election/policy$, &podcandidate github.com/lease-coordinator/coordinator/internal/podcandidate, *podinfo, *protocol, *strategy]
+          allow: [*api, &trial github.com/lease-coordinator/coordinator/internal/candidacy/trial, github.com/lease-coordinator/coordinator/internal/election/announced, github.com/lease-coordinator/coordinator/internal/election/policy$, github.com/lease-coordinator/coordinator/internal/election/turns, &podcandidate github.com/lease-coordinator/coordinator/internal/podcandidate, *podinfo, *protocol, *strategy]
         election-term:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/term/**"]
           allow: [*api, *podcandidate, *podinfo, *protocol, *strategy]
+        election-turns:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/election/turns/**"]
+          allow: [*strategy]
         election-announced:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/announced/**"]
@@ -232,7 +236,7 @@ linters:
         hack-chart:
           <<: *layer
           files: ["!$test", "${base-path}/hack/chart/**"]
-          allow: [*api, *hack]
+          allow: [*api, *hack, *strategy]
         hack:
           <<: *layer
           files: ["!$test", "${base-path}/hack/**", "!${base-path}/hack/{chart,docs,verify}/**"]

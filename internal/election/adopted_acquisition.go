@@ -17,32 +17,37 @@ package election
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // absence records that a Pod let its own claim expire, or did not acquire a lease that was reserved for it. The absence lasts until the Pod
-// acquires the lease or its container restarts: a revocation ends a healthy process, so a hand-off to the Pod is tried only once (rule 28).
+// acquires the lease or one of its containers restarts: a revocation ends a healthy process, so a hand-off to the Pod is tried only once (rule 28).
 type absence struct {
 	Pod string `json:"pod"`
 	// Started is when the Pod's container started, by the kubelet's clock.
 	Started time.Time `json:"started"`
-	At      time.Time `json:"at"`
+	// LastStart is strategy.Pod.LastStart. A stored absence may lack it.
+	LastStart time.Time `json:"lastStart,omitzero"`
+	At        time.Time `json:"at"`
+	// Outrun is set if the Pod had no whole turn: a leader was stopped for it, and a worse Pod came first.
+	Outrun bool `json:"outrun,omitempty"`
 	// firstSeen is when this coordinator saw the absence appear on the Lease, or zero if the absence predates the watch. Unlike At, it is
 	// always by this coordinator's clock.
 	firstSeen time.Time
 }
 
 func absenceOf(c *Candidate, now time.Time) absence {
-	return absence{Pod: c.Name, Started: c.Pod.Started.UTC(), At: roundUpToSecond(now)}
+	return absence{Pod: c.Name, Started: c.Pod.Started.UTC(), LastStart: c.Pod.LastStart.UTC(), At: roundUpToSecond(now)}
 }
 
-// matches reports whether the absence is about the current container of the Pod c.
-func (a absence) matches(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Pod.Started) }
+// matches reports whether the absence is about the current containers of the Pod c.
+func (a absence) matches(c *Candidate) bool {
+	return a.Pod == c.Name && a.Started.Equal(c.Pod.Started) && (a.LastStart.IsZero() || !c.Pod.LastStart.After(a.LastStart))
+}
 
 // mayMatch is like matches, but is also true while the Pod has no running container, because the kubelet may retract a reported exit.
 func (a absence) mayMatch(c *Candidate) bool {
@@ -55,6 +60,14 @@ func (a absence) precedes(actionTime time.Time) bool {
 		return precedes(a.At, actionTime)
 	}
 	return a.firstSeen.Before(actionTime)
+}
+
+func (a absence) why() string {
+	what := "did not compete for the lease"
+	if a.Outrun {
+		what = "did not get the lease when a leader was stopped for it"
+	}
+	return what + " at " + protocol.Timestamp(a.At) + ", and has not restarted since"
 }
 
 // observeAbsences sets when each absence was first seen. Absences that were in the previous record keep their times.
@@ -76,50 +89,13 @@ func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
 	return absence{}, false
 }
 
-func (a adopted) absent(v *Verdict) (why string, onlyContainerDown bool) {
-	if v.Name == a.named {
-		return "", false
-	}
-	holder := a.candidate(a.lastHolder())
-	absence, wasAbsent := a.Observed.absenceOf(v.Candidate)
-	switch {
-	case v.nodeLost():
-		return "is on a node that is not ready", false
-	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
-		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since", false
-	case a.request.To == v.Name:
-		return "", false
-	case holder == nil:
-	case v.Pod.OneOff && !holder.Pod.OneOff:
-		return "is a one-off Pod, and not a replica of " + holder.Name, false
-	case !v.Pod.IsReplicaOf(holder.Pod):
-		return "runs another program than " + holder.Name, false
-	}
-	// If the holder's Pod is gone or unknown, the intended successor shows which containers a leader needs.
-	if leader := cmp.Or(holder, a.candidate(a.Observed.RevokedFor.Pod)); leader != nil && stoppedElector(v.Pod, leader.Pod) != "" {
-		return "does not run its container " + stoppedElector(v.Pod, leader.Pod) + ", which may be the one that elects", true
-	}
-	return "", false
-}
-
-// stoppedElector names a container that a running standby lacks, and that may be the one which elects; "" if there is none. The holder leads
-// without those that are stopped in its own Pod.
-func stoppedElector(standby, holder *strategy.Pod) string {
-	for _, name := range standby.StoppedContainers {
-		if standby.State == strategy.PodRunning && !slices.Contains(holder.StoppedContainers, name) {
-			return name
-		}
-	}
-	return ""
-}
-
 func (a adopted) updateRecord(d Decision, r *record) {
 	r.ObserveOnly = a.Observed.misfit()
-	if d.Reason == ReasonUnadopted || a.selectionChanged() {
+	if d.steering == steerNoMore || a.selectionChanged() {
 		r.ObserveOnly = ""
 	}
-	r.MayNotRetry = a.Observed.Client() == protocol.OtherClient && d.Reason != ReasonUnadopted
-	if d.Reason == ReasonAcquired {
+	r.MayNotRetry = a.Observed.Client() == protocol.OtherClient && d.steering != steerNoMore
+	if d.steering == steerAcquisition {
 		// No other write needs the ranking.
 		a.rank()
 		acq := a.acquisition()
@@ -128,7 +104,6 @@ func (a adopted) updateRecord(d Decision, r *record) {
 		return
 	}
 	a.recordHandOff(d, r)
-	a.recordMissedTurn(d, r)
 	if next := a.member(d.Candidate); next != nil && (d.Action == Revoke || d.Action == Vacate) {
 		r.RevokedFor = absenceOf(next, a.Now)
 	}
@@ -149,11 +124,8 @@ type acquisition struct {
 	// lastTerm is the previous term. formerPod is the name of the Pod that held that term, or "" if it is unknown.
 	lastTerm  protocol.Term
 	formerPod string
-	// reservedHosts are the hosts for which the lease was reserved. reservationLapsed is true if the new holder is not one of them.
-	reservedHosts     []string
-	reservationLapsed bool
-	// admittedLate are the reserved hosts that have not had a whole turn, and so are not blamed.
-	admittedLate []string
+	// reserved has the hosts of the intended successor's turn, or else of the first. missed has those whose whole turn passed.
+	reserved, missed []string
 	// fullyObserved is true if the coordinator watched the whole change of leader without interruption. Otherwise no Pod is blamed, because
 	// an outage also makes claims expire and reservations lapse.
 	fullyObserved bool
@@ -161,31 +133,31 @@ type acquisition struct {
 
 func (a adopted) acquisition() acquisition {
 	acq := acquisition{lastTerm: a.Observed.lastSteeredTerm(), formerPod: a.formerHolder()}
-	acq.reservedHosts = strings.Split(a.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
-	acq.reservationLapsed = !slices.Contains(acq.reservedHosts, a.named)
-	acq.admittedLate = a.Observed.electors.hostsWithTimeLeft(a.Now)
+	plan := a.storedPlan()
+	if i := slices.IndexFunc(plan, func(t turns.Turn) bool { return slices.Contains(t.Pods, a.Observed.RevokedFor.Pod) }); len(plan) > 0 {
+		acq.reserved = plan[max(i, 0)].Pods
+	}
 	// Electors wait for the full lease duration. If the claim seems to have expired sooner, the watch delivered the last renewal late.
 	renewalSeenLate := acq.lastTerm.Cause == protocol.CauseExpired && acq.lastTerm.Ended.Sub(acq.lastTerm.Renewed) < acq.lastTerm.Duration-time.Second
 	acq.fullyObserved = acq.formerPod != "" && !renewalSeenLate && !a.Observed.interruptedSince(acq.lastTerm.Renewed)
+	if freeSince := a.Observed.LastRelease.At; acq.fullyObserved && !freeSince.Before(acq.lastTerm.Ended) {
+		acq.missed = plan.Missed(a.named, a.Observed.HolderSince.Sub(latest(freeSince, a.Observed.electors.replanned)))
+	}
 	return acq
 }
 
-// newHolderIsAsGoodAs reports whether the new holder ranks at least as high as c. If so, a revocation in favor of c has served its purpose.
-func (a adopted) newHolderIsAsGoodAs(c *Candidate) bool {
+// stayedAway reports whether the Pod ran, and let its whole turn pass.
+func (acq acquisition) stayedAway(c *Candidate) bool {
+	return c.Name != acq.formerPod && !c.Pod.Started.IsZero() && slices.Contains(acq.missed, c.Name)
+}
+
+// handOffFailed reports whether a Pod that had no share in the intended Pod's turn, and is worse, has acquired the lease.
+// That counts even where nothing enforces turns, or else one leader after another would be stopped.
+func (a adopted) handOffFailed(acq acquisition, intended *Candidate) bool {
 	holder := a.candidate(a.named)
-	intendedPod := a.candidate(c.Name)
-	return holder != nil && intendedPod != nil && a.isAsGoodAs(holder, a.withRankKeys(intendedPod))
-}
-
-// missedTurn reports whether the lease was reserved for the Pod, and the coordinator saw the Pod fail to acquire it.
-func (acq acquisition) missedTurn(c *Candidate) bool {
-	hadTurn := c.Name != acq.formerPod && !c.Pod.Started.IsZero() && slices.Contains(acq.reservedHosts, c.Name)
-	return acq.fullyObserved && acq.reservationLapsed && hadTurn && !slices.Contains(acq.admittedLate, c.Name)
-}
-
-// letReservationLapse is like missedTurn, for a container that has run since the last term ended.
-func (acq acquisition) letReservationLapse(c *Candidate) bool {
-	return acq.missedTurn(c) && !c.Observed.aliveSince.After(acq.lastTerm.Stopped)
+	isAsGood := holder != nil && a.podOf(holder).Availability != turns.Barred && merit(a.withRankKeys(holder), a.withRankKeys(a.candidate(intended.Name))) <= 0
+	sharedTurn := !intended.Pod.Started.IsZero() && slices.Contains(acq.reserved, a.named)
+	return !isAsGood && !sharedTurn
 }
 
 // letClaimExpire reports whether the Pod's current container was the last holder and let its claim expire.
@@ -208,12 +180,14 @@ func (a adopted) recordAbsences(acq acquisition, r *record) {
 	for i := range a.members {
 		c := &a.members[i]
 		recordedIndex := slices.IndexFunc(r.Absences, func(previous absence) bool { return previous.mayMatch(c) })
-		missedHandOff := r.RevokedFor.mayMatch(c) && !a.newHolderIsAsGoodAs(c)
+		missedHandOff := r.RevokedFor.mayMatch(c) && a.handOffFailed(acq, c)
 		switch running := !c.Pod.Started.IsZero(); {
 		case c.Name == a.named:
 		case missedHandOff:
-			absences = append(absences, absence{Pod: c.Name, Started: r.RevokedFor.Started, At: roundUpToSecond(a.Now)})
-		case running && a.letClaimExpire(c), acq.letReservationLapse(c):
+			missed := r.RevokedFor
+			missed.At, missed.Outrun = roundUpToSecond(a.Now), !slices.Contains(acq.missed, c.Name)
+			absences = append(absences, missed)
+		case running && a.letClaimExpire(c), acq.stayedAway(c) && !c.Observed.aliveSince.After(acq.lastTerm.Stopped):
 			absences = append(absences, absenceOf(c, a.Now))
 		case recordedIndex >= 0:
 			absences = append(absences, r.Absences[recordedIndex])
@@ -248,16 +222,16 @@ func (a adopted) recordTermOutcome(acq acquisition, r *record) {
 	} else if lastTrial.Candidate == acq.formerPod && termLength < fullTerm {
 		r.fail(lastTrial.origin, stoppedEarly, a.Now)
 	}
-	for _, name := range acq.reservedHosts {
-		if c := a.member(name); c != nil && acq.missedTurn(c) {
+	for _, name := range acq.missed {
+		if c := a.member(name); c != nil && acq.stayedAway(c) {
 			r.fail(a.originOf(name), notTakenUp, a.Now)
 		}
 	}
 	switch {
 	case last.Cause != protocol.CauseTermEnded, lastTrial.Candidate == "":
-	case !acq.reservationLapsed:
+	case slices.Contains(acq.reserved, a.named):
 		r.Trial = trial{a.originOf(a.named), lastTrial.At, lastTrial.From}
-	case lastTrial.Candidate != a.named && !slices.Contains(acq.reservedHosts, lastTrial.Candidate):
+	case lastTrial.Candidate != a.named && !slices.Contains(acq.reserved, lastTrial.Candidate):
 		r.fail(lastTrial.origin, stoppedEarly, a.Now)
 	}
 }

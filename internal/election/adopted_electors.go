@@ -38,8 +38,8 @@ type electors struct {
 	revoked time.Time
 	// cleared is when this coordinator removed the holder from the Lease. It is reset when the lease has a new holder.
 	cleared time.Time
-	// lateTurns are those of the current or last vacancy.
-	lateTurns []lateTurn
+	// replanned is when the reservation last changed.
+	replanned time.Time
 	// client is the election library that the electors appear to use, as detected in the term whose acquireTime is clientTerm.
 	client     protocol.Client
 	clientTerm protocol.Stamp
@@ -138,7 +138,9 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	}
 	e := &o.electors
 	e.steeredSince = cmp.Or(e.steeredSince, now)
-	e.seeReservation(o.Last, lease, now)
+	if protocol.ReservationOf(lease) != protocol.ReservationOf(o.Last) {
+		e.replanned = now
+	}
 	if o.ObserveOnly != "" && o.ObserveOnly == o.misfit() {
 		// The Lease's annotation now says why it is only observed. Forget this copy, so that removing the annotation retries steering.
 		e.misfit = ""

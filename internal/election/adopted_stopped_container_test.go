@@ -71,3 +71,15 @@ func TestSkewBesideAStandbyWithAContainerDown(t *testing.T) {
 		t.Errorf("adopt would promise to replace the leader, since %s", skew)
 	}
 }
+
+func TestSkewBesideABlamedStandby(t *testing.T) {
+	s := replicas(t, "n1 1.37.0", "n2 1.36.0")
+	s.Adoption = &Adoption{PodSelection: protocol.PodSelection{Selector: "app=web"}}
+	for i, name := range []string{"n1", "n2"} {
+		s.Candidates[i].Pod = &strategy.Pod{State: strategy.PodRunning, Hosts: []string{name}, Started: at(0)}
+	}
+	s.Observed.Absences = []absence{absenceOf(&s.Candidates[1], s.Now)}
+	if x := Explain(s); x.Skew() == "" || x.SkewBesideLive() != "" {
+		t.Errorf("skew: %q; beside live Pods: %q", x.Skew(), x.SkewBesideLive())
+	}
+}

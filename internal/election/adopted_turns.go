@@ -15,135 +15,175 @@
 package election
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
-
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// A standby can be down for most of a minute before its node is marked as unreachable. This file decides which Pods may then acquire a
-// lease that is reserved for that standby (rule 28).
+// planGrace is how long after a release the coordinator may still narrow the plan. Later, that would cut a turn short.
+const planGrace = 500 * time.Millisecond
 
-// mayAcquireInstead reports whether c may acquire the vacant lease in place of next. It may if next seems down, and c ranks at least as
-// high once the keys marked Guess are ignored.
-func (a adopted) mayAcquireInstead(c, next *Verdict) bool {
-	return a.status.Phase == protocol.PhaseVacant && a.seemsDown(next) && c.Inadmissible == "" && c.AsGoodIgnoringGuesses(&next.Merit)
-}
-
-// seemsDown reports whether the kube-apiserver of the Pod's node is out of service, or the Pod has a recorded absence. An
-// absent Pod can be next in line, because a new drain or hand-off request makes it eligible again.
-func (a adopted) seemsDown(c *Verdict) bool {
-	_, wasAbsent := a.Observed.absenceOf(c.Candidate)
-	return wasAbsent || a.Servers.IsOutOfService(c.Node)
-}
-
-// goesBefore reports whether an absent Pod has a turn ahead of the Pod for which the holder is revoked. The two share the first turn
-// unless the lease would otherwise pass to a newer version.
-func (a adopted) goesBefore(c, intended *Verdict) bool {
-	return c.Absent != "" && emulatesOlder(c, intended) && emulatesOlder(a.withRankKeys(a.candidate(a.holder)), intended)
-}
-
-// shareTurn drops absent Pods from the head of the line while the Pod behind them is already admitted. They stay admitted too, since they
-// rank higher. A revocation could be in vain if they narrowed its reservation.
-func (a adopted) shareTurn(line []*Verdict) []*Verdict {
+// reservation returns the plan for the next or present vacancy, as the decision stores it on the Lease (rule 28).
+func (a adopted) reservation(d Decision) protocol.Reservation {
 	stored := protocol.ReservationOf(a.Lease)
-	for len(line) > 1 && line[0].Absent != "" && admits(stored, line[1].Candidate) {
-		line = line[1:]
+	r := protocol.Reservation{Window: protocol.WindowFor(a.Observed.Pace, stored.Window)}
+	if !a.mayReserve() || !a.ranking.ordered() {
+		return r
 	}
-	return line
-}
-
-// awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
-func (a adopted) awaitTurn() Decision {
-	line := a.line()
-	nextBest := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
-	if nextBest < 0 || !a.mayReserve() || a.isSecondTurn() || !a.needsOwnTurn(line[nextBest], line[0]) {
-		return a.awaitAcquisition()
-	}
-	if turnEnds := a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn()); a.Now.Before(turnEnds) {
-		d := a.awaitAcquisition()
-		d.noLaterThan(turnEnds)
-		return d
-	}
-	var missed []string
-	for _, c := range line[:nextBest] {
-		if !a.acquisition().letReservationLapse(c.Candidate) {
-			return a.awaitAcquisition()
+	v := turns.Vacancy{Pods: a.pods(), Window: r.Window}
+	if intended := a.Observed.RevokedFor; d.Action == Revoke {
+		v.Former, v.Intended = a.named, d.Candidate
+	} else if intended.Pod != "" && protocol.HeldBy(a.Lease) == "" {
+		v.Former = a.lastHolder()
+		// A Pod that was replaced or drained meanwhile has only the turn that its rank gives it.
+		if c := a.candidate(intended.Pod); c != nil && intended.Started.Equal(c.Pod.Started) && !c.Drained() {
+			v.Intended = c.Name
 		}
-		missed = append(missed, c.Name)
 	}
-	d := Decision{Action: Steer, Reason: ReasonReserved, missedTurn: missed, vacant: true}
-	return d.because("; the lease was reserved in vain for " + strings.Join(missed, ", "))
+	plan := turns.Make(v)
+	// Keep the list during a drain, because the Pod on a drained node is briefly unknown while it is being replaced.
+	if len(plan) > 0 && (len(plan[0].Pods) < len(v.Pods) || len(a.drains()) > 0) {
+		r.Successors = a.hostsOf(plan[0], v.Pods)
+	}
+	if len(plan) > 1 {
+		r.SecondTurn = a.hostsOf(plan[1], v.Pods)
+	}
+	if hasBegun := a.lease.Holder == "" && a.Now.After(a.Observed.LastRelease.At.Add(planGrace)); !hasBegun {
+		return r
+	}
+	// From now on, the first turn may only admit more Pods, or lose a drained one.
+	losesTurn := func(c Verdict) bool { return !c.Drained() && admits(stored, c.Candidate) && !admits(r, c.Candidate) }
+	if !slices.ContainsFunc(a.ranking.best(), losesTurn) {
+		stored.Successors = r.Successors
+	}
+	return stored
 }
 
-// needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader was stopped for a Pod
-// no better than c, or if the leader that was made to leave could otherwise take the lease back.
-func (a adopted) needsOwnTurn(c, best *Verdict) bool {
-	if intended := a.candidate(a.Observed.RevokedFor.Pod); intended != nil && intended.Inadmissible == "" && merit(c, intended) <= 0 {
-		return true
+// storedPlan returns the plan that the Lease states.
+func (a adopted) storedPlan() (plan turns.Plan) {
+	r := protocol.ReservationOf(a.Lease)
+	for i, hosts := range r.Turns() {
+		plan = append(plan, turns.Turn{Pods: strings.Split(hosts, ","), End: time.Duration(i+1) * r.Window})
 	}
-	former := a.candidate(a.lastHolder())
-	if former == nil || former.Pod.State == strategy.PodTerminating {
+	return plan
+}
+
+// hostsOf returns the list of hosts that admits the turn's Pods, and no other.
+func (a adopted) hostsOf(turn turns.Turn, pods []turns.Pod) string {
+	var admitted, refused []string
+	for _, p := range pods {
+		if hosts := a.member(p.Name).Pod.Hosts; slices.Contains(turn.Pods, p.Name) {
+			admitted = append(admitted, hosts...)
+		} else {
+			refused = append(refused, hosts...)
+		}
+	}
+	return protocol.HostList(admitted, refused)
+}
+
+// pods returns the Pods that may try to acquire the lease, the best first.
+func (a adopted) pods() (pods []turns.Pod) {
+	last, lastAt := a.lastHolder(), -1
+	for i := range a.ranking.verdicts {
+		c := &a.ranking.verdicts[i]
+		if c.Pod.State == strategy.PodNotElecting || c.Pod.State == strategy.PodTerminating && c.Name == last {
+			continue
+		}
+		if c.Name == last {
+			lastAt = len(pods)
+		}
+		pods = append(pods, a.podOf(c))
+	}
+	if lastAt < 0 || pods[lastAt].Availability == turns.Barred {
+		return pods
+	}
+	own, former := pods[lastAt].Availability, a.candidate(last)
+	if pods[lastAt].Availability = turns.Absent; former.Pod.Static {
+		pods[lastAt].Availability = turns.MayReturnNewer
+	}
+	if own <= turns.ContainerDown && a.succeedsItself(former, pods) {
+		pods[lastAt].Availability = own
+	}
+	return pods
+}
+
+func (a adopted) podOf(c *Verdict) turns.Pod {
+	p := turns.Pod{Name: c.Name, Availability: c.Availability, Merit: &a.withRankKeys(c).Merit}
+	// A starting Pod's elector first polls before the kubelet reports it as running, and the second poll may be half a minute later.
+	isStarting := c.Pod.State == strategy.PodStarting && !c.Pod.Flapping && c.IneligibleAt(a.Now) == "" && len(p.Keys) > 0
+	_, wasBlamed := a.Observed.absenceOf(c.Candidate)
+	switch {
+	case c.Inadmissible != "" && !isStarting:
+		p.Availability = turns.Barred
+	case c.Inadmissible != "", a.benched(c, a.Now):
+		p.Availability = turns.Absent
+	case !c.Requested && a.doubted(c, a.Now):
+		p.Availability = max(p.Availability, turns.OnProbation)
+	case a.status.Phase == protocol.PhaseVacant && (wasBlamed || a.Servers.IsOutOfService(c.Node)):
+		// A held Lease is not written for this.
+		p.Availability = max(p.Availability, turns.SeemsDown)
+	}
+	return p
+}
+
+// succeedsItself reports whether the last holder's Pod may have a turn of its own. That excludes all standbys, so the Pod must have
+// restarted since its term ended, and must rank first even without the advantage of being the holder.
+func (a adopted) succeedsItself(last *Verdict, pods []turns.Pod) bool {
+	if a.status.Phase != protocol.PhaseVacant || !a.restarted(last.Candidate) {
 		return false
 	}
-	wasRevoked := a.Observed.LastTerm.Cause == protocol.CauseTermEnded
-	shouldComeLast := former.Drained() || wasRevoked && c.AsGoodIgnoringGuesses(&best.Merit)
-	return shouldComeLast && merit(c, a.withRankKeys(former)) < 0
+	vacantElection, asStandby := a.ranking.election, last.Merit
+	vacantElection.Holder = ""
+	err := asStandby.Rank(a.ranking.strategy, last.Candidate.Candidate, &vacantElection)
+	best, found := turns.Best(pods)
+	return !found || err == nil && asStandby.Compare(best.Merit) < 0
 }
 
-// isSecondTurn reports whether a Pod has missed its turn in this vacancy. After two turns, any Pod may acquire the lease.
-func (a adopted) isSecondTurn() bool {
-	return slices.ContainsFunc(a.Observed.Absences, func(absence absence) bool { return !absence.precedes(a.emptySince()) })
-}
-
-// emptySince returns when the Lease was seen to lose its holder. It is meaningless while the Lease names one.
-func (a adopted) emptySince() time.Time {
-	return latest(a.Observed.LastRelease.At, a.Observed.LastTerm.Ended)
-}
-
-// recordMissedTurn records an absence for each Pod in d.missedTurn. This cannot wait until the lease is acquired, because the reservation
-// names other Pods by then.
-func (a adopted) recordMissedTurn(d Decision, r *record) {
-	for _, name := range d.missedTurn {
-		others := slices.DeleteFunc(slices.Clone(r.Absences), func(earlier absence) bool { return earlier.Pod == name })
-		r.Absences = append(others, absenceOf(a.member(name), a.Now))
+// withRankKeys returns the verdict with the strategy's ranking keys, which are not computed for an inadmissible Pod. The keys stay empty if
+// the strategy rejects the Pod.
+func (a adopted) withRankKeys(c *Verdict) *Verdict {
+	if c.Inadmissible == "" {
+		return c
 	}
+	ranked := *c
+	_ = ranked.Rank(a.ranking.strategy, c.Candidate.Candidate, &a.ranking.election)
+	return &ranked
 }
 
-// lateTurn is the turn of a host that was added to the reservation while the Lease had no holder. The turn may outlast the reservation.
-type lateTurn struct {
-	host string
-	ends time.Time
+// availability says how likely a Pod is to compete, by its status and the record. why is "" if a leader may be stopped for it.
+func (a adopted) availability(v *Verdict) (_ turns.Availability, why string) {
+	holder, isRequested := a.candidate(a.lastHolder()), a.request.To == v.Name
+	// If the holder's Pod is gone or unknown, the intended successor shows which containers a leader needs.
+	leader := cmp.Or(holder, a.candidate(a.Observed.RevokedFor.Pod))
+	absence, wasAbsent := a.Observed.absenceOf(v.Candidate)
+	switch mustResemble := holder != nil && !isRequested; {
+	case v.Name == a.named:
+	case v.nodeLost():
+		return turns.Absent, "is on a node that is not ready"
+	case mustResemble && v.Pod.OneOff && !holder.Pod.OneOff:
+		return turns.Absent, "is a one-off Pod, and not a replica of " + holder.Name
+	case mustResemble && !v.Pod.IsReplicaOf(holder.Pod):
+		return turns.Absent, "runs another program than " + holder.Name
+	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
+		return turns.Blamed, absence.why()
+	case !isRequested && leader != nil && stoppedElector(v.Pod, leader.Pod) != "":
+		return turns.ContainerDown, "does not run its container " + stoppedElector(v.Pod, leader.Pod) + ", which may be the one that elects"
+	}
+	return turns.Available, ""
 }
 
-// seeReservation records the late turns that begin with this change of the Lease, and forgets them at the next vacancy.
-func (e *electors) seeReservation(before, after *coordinationv1.Lease, now time.Time) {
-	if protocol.HolderOf(after) != "" {
-		return
-	}
-	previous := protocol.ReservationOf(before)
-	if protocol.HolderOf(before) != "" || previous.Successors == "" {
-		e.lateTurns = nil
-		return
-	}
-	for host := range strings.SplitSeq(protocol.ReservationOf(after).Successors, ",") {
-		if !previous.Admits(host) {
-			others := slices.DeleteFunc(slices.Clone(e.lateTurns), func(earlier lateTurn) bool { return earlier.host == host })
-			e.lateTurns = append(others, lateTurn{host, now.Add(previous.Turn())})
+// stoppedElector names a container that a running standby lacks, and that may be the one which elects; "" if there is none. The holder leads
+// without those that are stopped in its own Pod.
+func stoppedElector(standby, holder *strategy.Pod) string {
+	for _, name := range standby.StoppedContainers {
+		if standby.State == strategy.PodRunning && !slices.Contains(holder.StoppedContainers, name) {
+			return name
 		}
 	}
-}
-
-// hostsWithTimeLeft returns the hosts whose late turn has not ended.
-func (e *electors) hostsWithTimeLeft(now time.Time) (hosts []string) {
-	for _, turn := range e.lateTurns {
-		if now.Before(turn.ends) {
-			hosts = append(hosts, turn.host)
-		}
-	}
-	return hosts
+	return ""
 }

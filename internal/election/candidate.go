@@ -60,12 +60,15 @@ type CandidateObservations struct {
 	priority int32
 }
 
-// signOfLife returns the timestamp that shows a candidate to be alive: its renewTime or, for a Pod, its container's start time.
+// signOfLife returns the timestamp that shows a candidate to be alive: its renewTime or, for a running Pod, the last start of a container.
 func signOfLife(c *strategy.Candidate) time.Time {
-	if c.Kind == strategy.Adopted {
-		return c.Pod.Started
+	switch {
+	case c.Kind != strategy.Adopted:
+		return c.Renewed
+	case c.Pod.Started.IsZero():
+		return time.Time{}
 	}
-	return c.Renewed
+	return latest(c.Pod.Started, c.Pod.LastStart)
 }
 
 // IsNew reports whether this LeaseCandidate was not seen before.

@@ -21,6 +21,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -109,8 +110,8 @@ type Decision struct {
 	// Request says whose request makes the candidate better, or is ended; "" if there is none. It is for people.
 	Request string
 
-	// Successors are the hosts for which an adopted lease is to be reserved, with commas.
-	Successors string
+	// Reservation is the one that an adopted lease is to have.
+	Reservation protocol.Reservation
 
 	// vacant is set if the lease was found without a leader, and settled if it may stay as it is for good.
 	vacant, settled bool
@@ -118,8 +119,7 @@ type Decision struct {
 	interrupts bool
 	// byStrategy is set if the strategy makes the candidate better, not a priority, a request or a drain.
 	byStrategy bool
-	// missedTurn names the Pods that have not acquired a vacant lease in their turn, which the decision passes on.
-	missedTurn []string
+	steering   steering
 	// heirGone is set if the candidate is gone for which a leader was last told to yield.
 	heirGone bool
 }

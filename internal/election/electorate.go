@@ -19,10 +19,11 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// electorate hides the difference between the two kinds of candidates from the election rules. Registered candidates answer pings and are
+// electorate has the steps of an election that differ between the two kinds of candidates. Registered candidates answer pings and are
 // appointed by the coordinator. The Pods of an adopted lease acquire it themselves, and the coordinator only steers them.
 type electorate interface {
 	// candidates returns all candidates for the lease, in any order.
@@ -35,9 +36,8 @@ type electorate interface {
 	restarted(*Candidate) bool
 	// unavailable explains why a candidate cannot lead, or returns "" if it can.
 	unavailable(*Candidate) string
-	// absent explains why a candidate that is never pinged is suspected of not competing, or returns "" if it is not suspected.
-	// onlyContainerDown says that the only cause is a container that does not run.
-	absent(*Verdict) (why string, onlyContainerDown bool)
+	// availability says whether a candidate that is never pinged is suspected of not competing, and why.
+	availability(*Verdict) (_ turns.Availability, why string)
 	// exitReportedBy returns the time by which the exit of a candidate that released the lease will have been reported. Until then, the
 	// candidate may wrongly appear to be running. It returns zero for any other candidate.
 	exitReportedBy(*Verdict) time.Time

@@ -18,6 +18,8 @@ import (
 	"fmt"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -85,3 +87,11 @@ func (e *evaluation) inTreeAtALoss() (from time.Time) {
 
 // IgnoresStrategy reports whether the lease is left to the in-tree coordinator although an operator has set another strategy.
 func (d Decision) IgnoresStrategy() bool { return d.Reason == ReasonInTree && d.Detail != "" }
+
+// StrategyInForce returns the strategy that chooses the leader. It differs from Strategy if the in-tree coordinator ignores that.
+func (x *Explanation) StrategyInForce() coordinationv1.CoordinatedLeaseStrategy {
+	if x.Decision.IgnoresStrategy() {
+		return v1alpha1.OldestEmulationVersion
+	}
+	return x.Strategy
+}

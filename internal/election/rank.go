@@ -21,6 +21,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -38,15 +39,10 @@ type Verdict struct {
 	Inadmissible string
 	// failedUnderVersionRule is set if a strategy that keeps the version rule has failed for the candidate. Its version still counts.
 	failedUnderVersionRule bool
-	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
-	Absent string
-	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down.
-	onlyContainerDown bool
+	// Availability says how likely a Pod is to compete. Unless it is Available, Absent says why no leader is interrupted for the Pod.
+	Availability turns.Availability
+	Absent       string
 }
-
-// absentButMayCompete reports whether an Absent Pod keeps its turn, and counts for the version rule. Otherwise a sidecar's crash would
-// let a newer version lead.
-func (v *Verdict) absentButMayCompete() bool { return v.onlyContainerDown && v.Inadmissible == "" }
 
 // ranking is the outcome of rules 2 to 4.
 type ranking struct {
@@ -140,7 +136,7 @@ func (e *evaluation) admit() {
 	}
 	for i := range r.verdicts {
 		v := &r.verdicts[i]
-		v.Absent, v.onlyContainerDown = e.electorate.absent(v)
+		v.Availability, v.Absent = e.electorate.availability(v)
 	}
 }
 

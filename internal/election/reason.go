@@ -23,7 +23,8 @@ import (
 // Reason says, for machines, why a decision is what it is.
 type Reason string
 
-// Reasons of decisions. They describe decisions and steer none. What each means is in one table: see reasons.
+// Reasons of decisions. The Action chooses the write. The reason is what the write records about the last term, and later rules and the
+// plugin compare it, so a reason is part of the behaviour. What each means is in one table: see reasons.
 const (
 	ReasonExcluded              Reason = "Excluded"
 	ReasonNoCandidates          Reason = "NoCandidates"
@@ -282,7 +283,11 @@ var reasons = []reason{
 	{Reason: ReasonReserved, rule: 28,
 		meaning: "the coordinator changed the list of Pods that may become the next leader of an adopted (unmodified) controller",
 		phrase: func(d Decision) string {
-			return "the next term is open to " + cmp.Or(d.Successors, d.Candidate, "every Pod") + d.Detail
+			then := ""
+			if d.Reservation.SecondTurn != "" {
+				then = ", and then to " + d.Reservation.SecondTurn
+			}
+			return "the next term is open to " + cmp.Or(d.Reservation.Successors, d.Candidate, "every Pod") + then + d.Detail
 		}},
 	{Reason: ReasonAcquired, rule: 28,
 		meaning: "a Pod of an adopted (unmodified) controller has acquired the lease",
@@ -290,7 +295,7 @@ var reasons = []reason{
 	{Reason: ReasonAwaitingAcquisition, rule: 28, blocks: withDetail,
 		meaning: "an adopted (unmodified) controller has no leader, and the coordinator is waiting for one of its Pods to acquire the lease",
 		phrase: func(d Decision) string {
-			return cmp.Or(d.Detail, "waiting for "+cmp.Or(d.Successors, "a Pod")+" to acquire the lease")
+			return cmp.Or(d.Detail, "waiting for "+cmp.Or(d.Reservation.Successors, "a Pod")+" to acquire the lease")
 		}},
 	{Reason: ReasonAwaitingExit, rule: 28,
 		meaning: "the leader of an adopted (unmodified) controller may be about to exit by itself, so the coordinator waits before it takes the Lease away",

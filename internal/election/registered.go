@@ -19,21 +19,22 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // registered is the electorate of a lease that has LeaseCandidates.
 type registered struct{ *evaluation }
 
-func (r registered) candidates() []Candidate                 { return r.Candidates }
-func (r registered) formerHolder() string                    { return r.Observed.ReleasedBy() }
-func (registered) nameOf(identity string) string             { return identity }
-func (registered) unavailable(*Candidate) string             { return "" }
-func (registered) absent(*Verdict) (string, bool)            { return "", false }
-func (registered) exitReportedBy(*Verdict) time.Time         { return time.Time{} }
-func (registered) premature(*Verdict) (Decision, bool)       { return Decision{}, false }
-func (r registered) updateRecord(d Decision, record *record) { r.recordHandOff(d, record) }
-func (registered) write(Decision, *coordinationv1.Lease)     {}
+func (r registered) candidates() []Candidate                          { return r.Candidates }
+func (r registered) formerHolder() string                             { return r.Observed.ReleasedBy() }
+func (registered) nameOf(identity string) string                      { return identity }
+func (registered) unavailable(*Candidate) string                      { return "" }
+func (registered) availability(*Verdict) (turns.Availability, string) { return turns.Available, "" }
+func (registered) exitReportedBy(*Verdict) time.Time                  { return time.Time{} }
+func (registered) premature(*Verdict) (Decision, bool)                { return Decision{}, false }
+func (r registered) updateRecord(d Decision, record *record)          { r.recordHandOff(d, record) }
+func (registered) write(Decision, *coordinationv1.Lease)              {}
 
 func (r registered) leaseStatus() protocol.Status {
 	var unseen protocol.Unseen

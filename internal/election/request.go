@@ -23,6 +23,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	wrapped "github.com/lease-coordinator/coordinator/internal/candidacy/trial"
+	"github.com/lease-coordinator/coordinator/internal/election/turns"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -132,7 +133,9 @@ func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		counts := (e.present(v) || v.absentButMayCompete()) && v.Drain != strategy.DrainedWithSkew
+		// Otherwise a sidecar's crash would let a newer version lead.
+		mayCompete := v.Inadmissible == "" && v.Availability == turns.ContainerDown
+		counts := (e.present(v) || mayCompete) && v.Drain != strategy.DrainedWithSkew
 		if counts && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}

@@ -15,6 +15,7 @@
 package protocol
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -29,8 +30,8 @@ const (
 	DefaultWindow = 5 * time.Second
 	// maxClockSkew is how far the clocks of two electors may differ.
 	maxClockSkew = 500 * time.Millisecond
-	// writeMargin is the time allowed for one write to the Lease.
-	writeMargin = 200 * time.Millisecond
+	// secondTurnLead is how long before the first window's end the second turn begins. Each Pod of the first turn has polled by then.
+	secondTurnLead = 200 * time.Millisecond
 	// ExcludedHost is the prefix of a Successors entry for a host that is refused, although its name begins with that of an admitted host.
 	ExcludedHost = "!"
 )
@@ -39,6 +40,8 @@ const (
 type Reservation struct {
 	// Successors is a comma-separated list of the hosts that may acquire the lease; "" if every Pod may.
 	Successors string
+	// SecondTurn is the list that applies for one more Window; "" if every Pod may acquire the lease then.
+	SecondTurn string
 	// Window is how long other Pods are refused after the lease becomes vacant.
 	Window time.Duration
 }
@@ -46,6 +49,7 @@ type Reservation struct {
 // ReservationOf reads the reservation from the Lease's annotations.
 func ReservationOf(lease *coordinationv1.Lease) Reservation {
 	r := Reservation{Successors: lease.Annotations[v1alpha1.SuccessorsAnnotation], Window: DefaultWindow}
+	r.SecondTurn = lease.Annotations[v1alpha1.SecondTurnAnnotation]
 	if seconds, err := strconv.ParseUint(lease.Annotations[v1alpha1.ReservationAnnotation], 10, 16); err == nil {
 		r.Window = max(time.Duration(seconds)*time.Second, DefaultWindow)
 	}
@@ -54,29 +58,53 @@ func ReservationOf(lease *coordinationv1.Lease) Reservation {
 
 // Notes returns the annotations that state the reservation.
 func (r Reservation) Notes() Notes {
-	notes := Notes{v1alpha1.SuccessorsAnnotation: r.Successors, v1alpha1.ReservationAnnotation: ""}
+	notes := Notes{v1alpha1.SuccessorsAnnotation: r.Successors, v1alpha1.SecondTurnAnnotation: r.SecondTurn, v1alpha1.ReservationAnnotation: ""}
 	if r.Window > DefaultWindow {
 		notes[v1alpha1.ReservationAnnotation] = strconv.Itoa(int(r.Window / time.Second))
 	}
 	return notes
 }
 
-// Refuses reports whether the admission policy in config/pods would refuse the acquisition, for a request that carries no Pod-bound token.
-// previous is the Lease before the acquisition.
-func (r Reservation) Refuses(previous, acquisition Lease) bool {
+// Turns returns the list of hosts for each turn.
+func (r Reservation) Turns() []string {
+	switch {
+	case r.Successors == "":
+		return nil
+	case r.SecondTurn == "":
+		return []string{r.Successors}
+	}
+	return []string{r.Successors, r.SecondTurn}
+}
+
+// HostsAt returns the list of hosts for which the admission policy in config/pods reserves the lease at the time of the acquisition; "" if
+// it refuses no Pod then. previous is the Lease before the acquisition.
+func (r Reservation) HostsAt(previous, acquisition Lease) string {
 	vacantFor := time.Duration(acquisition.Renewed-previous.Renewed) * time.Microsecond
 	if previous.Holder != "" {
 		vacantFor -= previous.Duration
 	}
-	inWindow := -maxClockSkew <= vacantFor && vacantFor < min(r.Window, max(acquisition.Duration, DefaultWindow))
-	return r.Successors != "" && inWindow && !r.Admits(acquisition.Holder)
+	switch end := time.Duration(len(r.Turns())) * r.Window; {
+	case vacantFor < -maxClockSkew, vacantFor >= min(end, max(acquisition.Duration, DefaultWindow)):
+		return ""
+	case r.SecondTurn != "" && vacantFor >= r.Window-secondTurnLead:
+		return r.SecondTurn
+	}
+	return r.Successors
+}
+
+// Refuses reports whether that policy would refuse the acquisition, for a request that carries no Pod-bound token.
+func (r Reservation) Refuses(previous, acquisition Lease) bool {
+	hosts := r.HostsAt(previous, acquisition)
+	return hosts != "" && !listAdmits(hosts, acquisition.Holder)
 }
 
 // Admits reports whether the identity belongs to one of the successors.
-func (r Reservation) Admits(identity string) bool {
+func (r Reservation) Admits(identity string) bool { return listAdmits(r.Successors, identity) }
+
+func listAdmits(hosts, identity string) bool {
 	admittedLength := 0
 	excludedLength := 0
-	for entry := range strings.SplitSeq(r.Successors, ",") {
+	for entry := range strings.SplitSeq(hosts, ",") {
 		if host, isExcluded := strings.CutPrefix(entry, ExcludedHost); isExcluded {
 			excludedLength = max(excludedLength, HostMatchLength(identity, host))
 		} else {
@@ -86,8 +114,17 @@ func (r Reservation) Admits(identity string) bool {
 	return admittedLength > excludedLength
 }
 
-// Turn returns how long a lease must be vacant until every successor that runs has polled it. The rest of the window leaves time for a write.
-func (r Reservation) Turn() time.Duration { return r.Window - writeMargin }
+// HostList returns the list that admits the first hosts, and none of the second.
+func HostList(admitted, refused []string) string {
+	hosts := slices.Clone(admitted)
+	for _, host := range refused {
+		if matchLength := HostMatchLength(host, admitted...); 0 < matchLength && matchLength < len(host) {
+			hosts = append(hosts, ExcludedHost+host)
+		}
+	}
+	slices.Sort(hosts)
+	return strings.Join(slices.Compact(hosts), ",")
+}
 
 // WindowFor returns a reservation window in which every standby polls once, assuming that standbys have the same timings as the holder. It
 // keeps currentWindow if the pace is unknown, is uneven, or has changed only slightly. Each write to the Lease costs the holder two extra

@@ -40,9 +40,9 @@ func steeringPolicy(a *arena) {
 	now := time.Now()
 	for i, test := range []struct {
 		// pod is the one that the requester's token names, and window the annotation.
-		from, to, pod, window string
-		after                 time.Duration
-		unmarked, refused     bool
+		from, to, pod, window, second string
+		after                         time.Duration
+		unmarked, refused             bool
 	}{
 		{to: "web-10_x", refused: true}, {to: "web-1_x"}, {to: "web-1"}, {to: "web-10", unmarked: true},
 		{to: "web-10", after: 4900 * time.Millisecond, refused: true}, {to: "web-10", after: 5 * s}, {to: "web-10", after: -time.Minute},
@@ -55,6 +55,11 @@ func steeringPolicy(a *arena) {
 		{to: "web-10", window: "12", after: 11 * s, refused: true}, {to: "web-10", window: "12", after: 12 * s},
 		{to: "web-10", window: "600", after: 14 * s, refused: true}, {to: "web-10", window: "600", after: 15 * s},
 		{to: "web-10", window: "soon", after: 4 * s, refused: true}, {to: "web-10", window: "soon", after: 5 * s},
+
+		{to: "web-3", second: "web-1,web-3", after: 4700 * time.Millisecond, refused: true}, {to: "web-3", second: "web-1,web-3", after: 4800 * time.Millisecond},
+		{to: "web-1", second: "web-1,web-3", after: 6 * s}, {to: "opaque", pod: "web-3", second: "web-1,web-3", after: 6 * s},
+		{to: "web-10", second: "web-1,web-3", after: 9 * s, refused: true}, {to: "web-10", second: "web-1,web-3", after: 10 * s},
+		{to: "web-10", second: "web-3", window: "12", after: 14 * s, refused: true}, {to: "web-10", second: "web-3", window: "12", after: 15 * s},
 	} {
 		// The coordinator would tidy these up anywhere else.
 		old := &coordinationv1.Lease{
@@ -62,6 +67,7 @@ func steeringPolicy(a *arena) {
 			Spec: coordinationv1.LeaseSpec{HolderIdentity: &test.from, RenewTime: &metav1.MicroTime{Time: now}, LeaseDurationSeconds: new(int32(15))},
 		}
 		protocol.Notes{v1alpha1.SuccessorsAnnotation: "!web-1-canary,n1.example.com,web-1,web-2", v1alpha1.ReservationAnnotation: test.window}.Annotate(old)
+		protocol.Notes{v1alpha1.SecondTurnAnnotation: test.second}.Annotate(old)
 		if !test.unmarked {
 			old.Labels = map[string]string{v1alpha1.SteeredLabel: "true"}
 		}

@@ -58,6 +58,8 @@ type calm struct {
 	inCharge *Coordinator
 	// blameless says that nothing has gone wrong but outages, so that no candidate deserves probation.
 	blameless bool
+	// serverAwayAt is the last check at which no client could reach the API server.
+	serverAwayAt time.Duration
 }
 
 // disturb lets the bounds count anew after that time, which it returns.
@@ -121,6 +123,9 @@ func (w *World) checkBounds() {
 
 func (w *World) observeCalm() {
 	disturbed := w.slow || w.server.away() || len(w.server.admissions) > 0
+	if w.server.away() {
+		w.calm.serverAwayAt = w.now
+	}
 	var inCharge *Coordinator
 	for _, c := range w.coordinators {
 		// It may have restarted between two checks.
@@ -338,7 +343,10 @@ func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease
 	if c == leader || drain == nil && c.Emulation >= leader.Emulation || !l.canLead(c) || l.drainOf(c, lease) != nil {
 		return "", 0
 	}
-	absent := l.history.absent(c.Name) && c.missedTurn
+	absent := l.history.absent(c.Name) && c.couldNotCompete
+	if absent && c.mayBeChosen() && c.Emulation < leader.Emulation && c.priority() >= leader.priority() {
+		l.checkSkewIsReported(leader, c)
+	}
 	justReleased := c.releasedAt > c.startedAt && l.w.now < c.releasedAt+releaseHoldOff
 	if l.adopted() && (absent || justReleased || !c.mayBeChosen()) {
 		// Rule 28: revocation is the last resort.
@@ -357,6 +365,7 @@ func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease
 	// Rule 27: a cordon counts after the binary version, too.
 	onlyCordoned := drain != nil && (lease.Annotations[protocol.DrainAnnotation(leader.host())] == "" || l.drainOf(leader, lease).Announced)
 	keptByBinary := onlyCordoned && c.Emulation == leader.Emulation && c.Binary > leader.Binary
+	holdOff, keepsVersionRule := versionRuleWait(lease)
 	switch {
 	case drain != nil && (drain.AllowSkew || c.Emulation <= leader.Emulation) && !keptByBinary:
 		// Rule 27: a drain overrides the probation for failures before it.
@@ -368,8 +377,8 @@ func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease
 			// More nodes may be cordoned with it.
 			bound += 2 * time.Second
 		}
-	case c.Emulation < leader.Emulation && c.priority() >= leader.priority() && lease.Annotations[v1alpha1.PreemptionAnnotation] == "":
-		why, bound = "too new", bound+l.w.Settings.MinTerm
+	case keepsVersionRule && c.Emulation < leader.Emulation && c.priority() >= leader.priority() && lease.Annotations[v1alpha1.PreemptionAnnotation] == "":
+		why, bound = "too new", bound+max(l.w.Settings.MinTerm, holdOff)
 		if l.adopted() && slices.ContainsFunc(l.w.candidates, func(other *Candidate) bool { return other.priority() > c.priority() }) {
 			// The hand-off is to that one, and not for the version rule.
 			bound += evictionGrace
@@ -521,11 +530,12 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 		l.judged = l.began
 	}
 	// It may let its own claim expire.
-	by.missedTurn = true
+	by.hadTurn = true
 	if old == nil || !l.adopted() {
 		return
 	}
 	reserved := strings.Split(old.Annotations[v1alpha1.SuccessorsAnnotation], ",")
+	second := strings.Split(old.Annotations[v1alpha1.SecondTurnAnnotation], ",")
 	if c := l.lapsedUnseen; c != nil && !l.history.absent(c.Name) && slices.Contains(reserved, by.Name) {
 		// The Lease now looks as if that reservation had been used.
 		c.interruptions = 0
@@ -533,7 +543,8 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 	l.lapsedUnseen = nil
 	for _, c := range l.w.candidates {
 		lapsed := slices.Contains(reserved, c.Name) && !slices.Contains(reserved, by.Name)
-		if c.missedTurn = c.missedTurn || lapsed; lapsed && c == l.revokedFor && c.life == l.revokedForLife && !by.isAsGoodAs(c) {
+		missedSecond := slices.Contains(second, c.Name) && !slices.Contains(second, by.Name)
+		if c.hadTurn = c.hadTurn || lapsed || missedSecond; lapsed && c == l.revokedFor && c.life == l.revokedForLife && !by.isAsGoodAs(c) {
 			c.interruptions++
 			if watching := l.w.calm.inCharge; watching == nil || !watching.sees() {
 				l.lapsedUnseen = c
@@ -543,5 +554,6 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 			l.w.lapsedAt = l.w.now
 		}
 	}
+	l.noteWhoCouldNotCompete(by, old)
 	l.revokedFor = nil
 }

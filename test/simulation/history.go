@@ -28,6 +28,8 @@ import (
 type history struct {
 	Losses   []failure
 	Absences []struct{ Pod string }
+	// RevokedFor is the Pod for which the last leader was stopped.
+	RevokedFor struct{ Pod string }
 	// ObserveOnly says why the lease is left to plain election.
 	ObserveOnly string
 	// MayNotRetry says that no Pod is refused.

@@ -149,7 +149,8 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	}
 	if c.kubelet != nil && c.kubelet.replaced {
 		// No identity tells this process from that of the next Pod of its name.
-		l.w.named(c.Name).missedTurn = true
+		next := l.w.named(c.Name)
+		next.hadTurn, next.couldNotCompete = true, true
 	}
 	l.intervals, l.renewedAt = [3]time.Duration{l.w.now - l.renewedAt, l.intervals[0], l.intervals[1]}, l.w.now
 	if by.preferredAt > 0 && l.w.now < by.preferredAt+defaultWait && (old == nil || l.tamperedAt >= by.preferredAt) {
@@ -219,7 +220,7 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 	}
 	if next := l.w.named(d.Candidate); next != nil {
 		// Rule 28: this is its turn.
-		next.missedTurn = true
+		next.hadTurn = true
 	}
 	if holder.ended = true; d.Action == election.Prefer {
 		holder.preferredAt = l.w.now

@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -70,7 +71,7 @@ func (s *Scenario) policy(args []string) error {
 // the run is the same either way.
 func (f *faults) drawCordonPolicy() {
 	if f.seed%4 != 0 {
-		f.w.setPolicy(v1alpha1.LeasePolicySpec{Strategy: string(policy.StrategyRequestedByPods), IgnoreCordons: new(false)})
+		f.w.setPolicy(v1alpha1.LeasePolicySpec{Strategy: string(cmp.Or(f.w.Settings.Strategy, policy.StrategyRequestedByPods)), IgnoreCordons: new(false)})
 	}
 }
 

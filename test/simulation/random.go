@@ -196,6 +196,7 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	o.Bounded, o.NoCoordinator = !o.Outside, o.NoCoordinator || o.PlainElection
 	f.w = New(o)
 	f.draw()
+	f.drawStrategy()
 	if f.adopted {
 		f.drawPods()
 		f.drawCordonPolicy()

@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -284,9 +285,9 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 	}{
 		"the best Pod returns from a long back-off, and the leader is revoked for it": {
 			func(seed uint64, trace bool, skip map[int]bool, _ ...Mutate) Result {
-				return play(seed, trace, skip, func(o *Options) { o.Phases = 299 })
+				return play(seed, trace, skip, func(o *Options) { o.Phases, o.Settings.Strategy = 157, v1alpha1.OldestEmulationVersion })
 			},
-			2027010203435, `11(59|60)\.\d+ .* revoke the lease of n7 in favour of n3`,
+			2027010203435, `115[67]\.\d+ .* revoke the lease of n7 in favour of n3`,
 		},
 		"a newcomer has not seen the longer claim that the others wait out": {
 			play, 2027010203925, `402\.\d+ +n8_1 starts leading`,

@@ -20,9 +20,11 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/strategy/cel"
 )
 
 // variety is a trait of the registered candidates in some random runs. The others have the zero value.
@@ -44,6 +46,28 @@ type renamed struct {
 func (r renamed) Name() coordinationv1.CoordinatedLeaseStrategy { return r.name }
 
 var rivalStrategies = []strategy.Strategy{renamed{name: "example.com/Former"}, renamed{name: "example.com/Latter"}}
+
+// customStrategy is the manual's example, which keeps the version rule.
+var customStrategy = func() strategy.Strategy {
+	s, err := cel.Compile(cel.Definition{Name: "example.com/HostsNearDatabase", Prefer: []string{
+		"semver(candidate.emulationVersion)", "semver(candidate.binaryVersion)", "candidate.node in ['node-2.example.com', 'n2'] ? 0 : 1",
+	}}, field.NewPath("customStrategies"))
+	if err != nil {
+		panic(err)
+	}
+	return s
+}()
+
+// drawStrategy lets some runs have another strategy that keeps the version rule.
+func (f *faults) drawStrategy() {
+	switch n := rand.New(rand.NewPCG(f.seed, 0x57a7e9)).Float64(); {
+	case f.w.NoCoordinator, f.w.Outside, f.w.Settings.Strategy != "":
+	case n < 0.03, f.adopted && n < 0.15:
+		f.w.Settings.Strategy = customStrategy.Name()
+	case f.adopted && n < 0.4:
+		f.w.Settings.Strategy = v1alpha1.OldestMinorVersion
+	}
+}
 
 // drawVariety has a random source of its own, so that the rest of the run is as it would be without.
 func (f *faults) drawVariety() {

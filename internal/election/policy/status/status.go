@@ -192,7 +192,7 @@ func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []stra
 
 func leaseStatus(p *policy.Policy, explanation *election.Explanation, v verdict) v1alpha1.LeaseStatus {
 	status := v1alpha1.LeaseStatus{
-		Name: explanation.Key.Name, Strategy: string(explanation.Strategy), Leader: explanation.Leader(),
+		Name: explanation.Key.Name, Strategy: string(explanation.StrategyInForce()), Leader: explanation.Leader(),
 		Standbys: int32(explanation.Standbys()), VersionSkew: explanation.Skew(),
 	}
 	status.Reason = v.reason

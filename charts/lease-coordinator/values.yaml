@@ -51,12 +51,12 @@ guard:
     operator: Exists
 
 # The coordinator's configuration file; see `docs/reference/configuration.md`. Pods are replaced only if a change needs a restart.
+# Without `config.inTree`, the chart chooses `replace` if a strategy is set, the cluster has the feature gate and no setting excludes it; otherwise `yield`.
 # To coordinate only some namespaces, list them in `config.namespaces`. The coordinator then gets a Role in each instead of a ClusterRole.
 config:
   apiVersion: config.lease-coordinator.dev/v1alpha1
   health:
     bindAddress: :8081
-  inTree: yield
   kind: CoordinatorConfiguration
   metrics:
     bindAddress: :8443

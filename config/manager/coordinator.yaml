@@ -16,8 +16,8 @@
 # restart, except for the fields marked so there.
 apiVersion: config.lease-coordinator.dev/v1alpha1
 kind: CoordinatorConfiguration
-# "replace" takes the place of the coordinator inside kube-apiserver. Changes need a restart.
-inTree: yield
+# Take the place of the coordinator inside kube-apiserver, so that a strategy also applies to leases with the feature gate. Needs a restart:
+# inTree: replace
 # The Deployment's probes and Service use these ports.
 health:
   bindAddress: :8081

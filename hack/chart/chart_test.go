@@ -315,9 +315,13 @@ func read(t *testing.T, stream []byte, keep func(runtime.Object) bool) map[strin
 		}
 		if c, ok := object.(*corev1.ConfigMap); ok {
 			// Without comments, and in one order.
-			var file any
+			file := map[string]any{}
 			if err := yaml.UnmarshalStrict([]byte(c.Data["config.yaml"]), &file); err != nil {
 				t.Fatal(err)
+			}
+			if file["inTree"] == nil {
+				// The chart writes out the coordinator's default.
+				file["inTree"] = "yield"
 			}
 			c.Data["config.yaml"] = fmt.Sprint(file)
 		}

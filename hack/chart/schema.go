@@ -40,7 +40,7 @@ func configSchema() string {
 var constraints = map[string]fields{
 	"apiVersion":  {"const": "config.lease-coordinator.dev/v1alpha1"},
 	"kind":        {"const": "CoordinatorConfiguration"},
-	"inTree":      {"enum": []string{"", "yield", "replace"}},
+	"inTree":      {"enum": []any{"", "yield", "replace", nil}},
 	"format":      {"enum": []string{"", "text", "json"}},
 	"shard":       {"pattern": `^([1-9][0-9]*/[1-9][0-9]*)?$`},
 	"bindAddress": {"pattern": `^(0|.*:[0-9]+)$`},

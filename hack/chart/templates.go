@@ -31,6 +31,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"github.com/lease-coordinator/coordinator/hack/internal/manifests"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // chartName is also what everything in config/ is called.
@@ -183,8 +184,16 @@ func makeTemplates(config, imageName string) (map[string]string, error) {
 		return nil, err
 	}
 	files["values.yaml"] = values
-	files["templates/_helpers.tpl"], err = withAddedDefaults(helpers, values)
+	files["templates/_helpers.tpl"], err = withAddedDefaults(withBuiltInStrategies(helpers), values)
 	return files, err
+}
+
+func withBuiltInStrategies(helpers string) string {
+	var names []string
+	for _, s := range strategy.BuiltIn() {
+		names = append(names, string(s.Name()))
+	}
+	return strings.Replace(helpers, "BUILT_IN_STRATEGIES", literal(names), 1)
 }
 
 func addHeaders(files map[string]string, licenceFile string) error {

@@ -105,7 +105,7 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 		if err := yaml.Unmarshal([]byte(data["config.yaml"].(string)), &file); err != nil {
 			return err
 		}
-		d["config"], data["config.yaml"] = file, action("toYaml .Values.config")
+		d["config"], data["config.yaml"] = file, action("%s", helper("config"))
 	case "Deployment":
 		if spec := object.Object["spec"].(fields); object.GetName() == chartName+"-guard" {
 			d.replaceInGuard(spec)

@@ -65,7 +65,7 @@ type listed struct {
 	NoCoordinator bool `json:"noCoordinator,omitempty"`
 	// Drains are those that have not expired.
 	Drains []protocol.Drain `json:"drains,omitempty"`
-	// Warnings say that the leader is newer than a live candidate or drained, that the strategy fails, or that an adopted lease is not steered.
+	// Warnings say that the leader is newer than a live candidate or drained, that the strategy fails or is ignored, or that an adopted lease is not steered.
 	Warnings []string `json:"warnings,omitempty"`
 	// Plain is set for a lease that is left to plain election.
 	Plain *explain.Plain `json:"plain,omitempty"`
@@ -75,7 +75,10 @@ type listed struct {
 
 func newListed(x *election.Explanation, verdict leadership.Verdict) listed {
 	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: status.StateOf(x, verdict), Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
-	l.Strategy = string(x.Strategy)
+	l.Strategy = string(x.StrategyInForce())
+	if x.Decision.IgnoresStrategy() {
+		l.Warnings = append(l.Warnings, x.Decision.Detail)
+	}
 	if skew := x.Skew(); skew != "" {
 		l.Warnings = append(l.Warnings, "version skew: "+skew)
 	}

@@ -197,5 +197,9 @@ func (c *Configuration) after(running *Configuration) (next *Configuration, wait
 		}
 		s.move(&kept.Values, &running.Values)
 	}
+	if kept.DryRun && kept.Replaces() {
+		// A dry run must not hold the in-tree coordinator's lock, so it begins with the restart that gives that up.
+		kept.DryRun, waiting = false, append(waiting, "dryRun")
+	}
 	return &kept, waiting
 }

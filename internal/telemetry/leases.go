@@ -52,7 +52,7 @@ var states = election.States()
 
 func sampleOf(x *election.Explanation) *leaseSample {
 	s := &leaseSample{
-		namespace: x.Key.Namespace, name: x.Key.Name, leader: x.Leader(), strategy: string(x.Strategy),
+		namespace: x.Key.Namespace, name: x.Key.Name, leader: x.Leader(), strategy: string(x.StrategyInForce()),
 		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", mixed: x.MixedVersions(),
 		slowFailover: x.Failover.Obstacle(), candidates: make([]int32, len(states)),
 	}

@@ -72,13 +72,61 @@ does not render without them.
 
 {{- /* Pods are replaced when a setting changes that needs a restart. */}}
 {{- define "lease-coordinator.checksum" -}}
-{{ omit .Values.config "dryRun" "election" "strategies" "strategy" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
+{{ omit (include "lease-coordinator.config" . | fromYaml) "dryRun" "election" "strategies" "strategy" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
 {{- end }}
 
-{{- /* Not empty if the values ask for --in-tree=replace. */}}
+{{- /* The configuration file. */}}
+{{- define "lease-coordinator.config" -}}
+{{- $mode := include "lease-coordinator.inTree" . | splitList " " | first }}
+{{- toYaml (set (deepCopy .Values.config) "inTree" $mode) }}
+{{- end }}
+
+{{- /* The value of inTree in that file, and then the reason for it. */}}
+{{- define "lease-coordinator.inTree" -}}
+{{- $config := .Values.config }}
+{{- $args := join " " .Values.extraArgs | replace "_" "-" }}
+{{- $served := .Capabilities.APIVersions }}
+{{- $excluded := include "lease-coordinator.excludesReplace" . }}
+{{- if regexMatch `(^| )--in-tree[= ]` $args }}{{ $config.inTree | default "yield" }} extraArgs sets it
+{{- else if $config.inTree }}{{ $config.inTree }} config.inTree sets it
+{{- else if not (or $config.strategy $config.leaseStrategies (regexMatch `(^| )--(lease-)?strategy[= ][^ ]` $args)) }}yield no strategy is set
+{{- else if not (or ($served.Has "coordination.k8s.io/v1beta1/LeaseCandidate") ($served.Has "coordination.k8s.io/v1alpha2/LeaseCandidate")) -}}
+yield the cluster does not serve Kubernetes' own LeaseCandidates
+{{- else if $excluded }}yield {{ $excluded }} excludes replace
+{{- else }}replace a strategy is set, and kube-apiserver's own coordinator would ignore it
+{{- end }}
+{{- end }}
+
+{{- /*
+Names a setting beside which the chart must not choose replace. The coordinator refuses the first four with it. It would ignore a lock of
+the user's, and would leave without any coordinator the leases of a strategy that is not enabled.
+*/}}
+{{- define "lease-coordinator.excludesReplace" -}}
+{{- $config := .Values.config }}
+{{- $election := $config.leaderElection | default dict }}
+{{- $args := without .Values.extraArgs "--dry-run=false" "--leader-elect" "--leader-elect=true" | join " " | replace "_" "-" }}
+{{- if $config.shard }}config.shard
+{{- else if $config.namespaces }}config.namespaces
+{{- else if $config.dryRun }}config.dryRun
+{{- else if not (dig "leaderElect" true $election) }}config.leaderElection.leaderElect
+{{- else if or $election.resourceName $election.resourceNamespace }}a lock in config.leaderElection
+{{- else if include "lease-coordinator.isDisabled" (list $config "OldestEmulationVersion") }}config.strategies
+{{- else }}{{ regexFind `(^| )--(shard|namespaces|dry-run|leader-elect|leader-elect-resource-name(space)?|strategies|config)([= ]|$)` $args | trimAll " =" }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes a configuration and a strategy's name. Not empty if config.strategies leaves that strategy out. */}}
+{{- define "lease-coordinator.isDisabled" -}}
+{{- $name := last . | trimPrefix "lease-coordinator.dev/" }}
+{{- $list := list }}
+{{- range (first .).strategies | default (list "*") }}{{ $list = append $list (replace "lease-coordinator.dev/" "" .) }}{{ end }}
+{{- if or (has (print "-" $name) $list) (not (or (has "*" $list) (has $name $list))) }}true{{ end }}
+{{- end }}
+
+{{- /* Not empty if the coordinator runs with --in-tree=replace. */}}
 {{- define "lease-coordinator.replaces" -}}
 {{- $byFlag := regexMatch `(^| )--in[-_]tree[= ]replace( |$)` (join " " .Values.extraArgs) }}
-{{- if or $byFlag (eq (.Values.config.inTree | default "") "replace") }}true{{ end }}
+{{- if or $byFlag (include "lease-coordinator.inTree" . | hasPrefix "replace") }}true{{ end }}
 {{- end }}
 
 {{- /* Also not empty if the mode comes from where the chart cannot see it: a variable, or another configuration file. */}}
@@ -97,7 +145,25 @@ does not render without them.
 {{- end }}
 {{- end }}
 
+{{- /* A running coordinator keeps its former configuration if a strategy is unknown, and would crash only at its next start. */}}
+{{- define "lease-coordinator.validateStrategies" -}}
+{{- $config := .Values.config }}
+{{- $known := (fromJsonArray `["OldestEmulationVersion","lease-coordinator.dev/OldestMinorVersion","lease-coordinator.dev/NewestBinaryVersion","lease-coordinator.dev/Spread","lease-coordinator.dev/Sticky","lease-coordinator.dev/Rollout"]`) }}
+{{- range $config.customStrategies }}{{ $known = append $known .name }}{{ end }}
+{{- $named := dict "config.strategy" $config.strategy }}
+{{- range $i, $entry := $config.leaseStrategies }}{{ $_ := set $named (printf "config.leaseStrategies[%d].strategy" $i) $entry.strategy }}{{ end }}
+{{- range $value, $name := $named }}
+{{- if not $name }}
+{{- else if not (or (has $name $known) (has (print "lease-coordinator.dev/" $name) $known)) }}
+{{- fail (printf "%s: %q is neither built in nor in config.customStrategies; there are %s" $value $name (join ", " $known)) }}
+{{- else if and (include "lease-coordinator.isDisabled" (list $config $name)) (not (regexMatch `(^| )--strategies[= ]` (join " " $.Values.extraArgs))) }}
+{{- fail (printf "%s: %q is not enabled by config.strategies" $value $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "lease-coordinator.validate" -}}
+{{- include "lease-coordinator.validateStrategies" . }}
 {{- $config := .Values.config }}
 {{- $alone := not (dig "leaderElection" "leaderElect" true $config) }}
 {{- $anyAddress := `^(0\.0\.0\.0|\[::\])?:[0-9]+$` }}

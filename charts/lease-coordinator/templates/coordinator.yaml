@@ -127,7 +127,7 @@ spec:
 ---
 apiVersion: v1
 data:
-  config.yaml: {{ toYaml .Values.config | toJson }}
+  config.yaml: {{ (include "lease-coordinator.config" $) | toJson }}
 kind: ConfigMap
 metadata:
   {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}

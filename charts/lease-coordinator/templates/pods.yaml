@@ -59,9 +59,16 @@ spec:
     name: vacantFor
   - expression: oldObject.metadata.annotations[?'lease-coordinator.dev/reservation-seconds'].orValue('')
     name: stated
-  - expression: '[5, int([string(variables.stated).matches(''^[0-9]{1,4}$'') ? int(variables.stated) : 0, int(object.spec.?leaseDurationSeconds.orValue(0))].min())].max()'
+  - expression: '[5, string(variables.stated).matches(''^[0-9]{1,4}$'') ? int(variables.stated) : 0].max()'
+    name: turn
+  - expression: oldObject.metadata.annotations[?'lease-coordinator.dev/second-turn'].orValue('')
+    name: secondTurn
+  - expression: '[5, int([int(variables.turn) * (variables.secondTurn == '''' ? 1 : 2), int(object.spec.?leaseDurationSeconds.orValue(0))].min())].max()'
     name: window
-  - expression: oldObject.metadata.annotations['lease-coordinator.dev/successors'].split(',')
+  - expression: |-
+      string(variables.secondTurn == '' || variables.vacantFor < duration(string(variables.turn) + 's') - duration('200ms')
+
+        ? oldObject.metadata.annotations['lease-coordinator.dev/successors'] : variables.secondTurn).split(',')
     name: successors
   - expression: request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'].orValue([])
     name: pod

@@ -190,7 +190,7 @@ func Of(f Facts) *Status {
 func (s *Status) count(x checks.JudgedLease) {
 	leases, state := &s.Leases, StateOf(x.Explanation, x.Verdict)
 	leases.States[state]++
-	leases.Strategies[string(cmp.Or(x.Strategy, x.Resolved.Strategy.Value, "unknown"))]++
+	leases.Strategies[string(cmp.Or(x.StrategyInForce(), x.Resolved.Strategy.Value, "unknown"))]++
 	if state == leadership.Vacant {
 		leases.Leaderless = append(leases.Leaderless, x.Key.String())
 	}

@@ -133,7 +133,7 @@ type acquisition struct {
 
 func (a adopted) acquisition() acquisition {
 	acq := acquisition{lastTerm: a.Observed.lastSteeredTerm(), formerPod: a.formerHolder()}
-	plan := a.storedPlan()
+	plan := planOf(protocol.ReservationOf(a.Lease))
 	if i := slices.IndexFunc(plan, func(t turns.Turn) bool { return slices.Contains(t.Pods, a.Observed.RevokedFor.Pod) }); len(plan) > 0 {
 		acq.reserved = plan[max(i, 0)].Pods
 	}
@@ -141,7 +141,10 @@ func (a adopted) acquisition() acquisition {
 	renewalSeenLate := acq.lastTerm.Cause == protocol.CauseExpired && acq.lastTerm.Ended.Sub(acq.lastTerm.Renewed) < acq.lastTerm.Duration-time.Second
 	acq.fullyObserved = acq.formerPod != "" && !renewalSeenLate && !a.Observed.interruptedSince(acq.lastTerm.Renewed)
 	if freeSince := a.Observed.LastRelease.At; acq.fullyObserved && !freeSince.Before(acq.lastTerm.Ended) {
-		acq.missed = plan.Missed(a.named, a.Observed.HolderSince.Sub(latest(freeSince, a.Observed.electors.replanned)))
+		// Only a Pod that was admitted from the start to the end has had a whole turn.
+		free := a.Observed.HolderSince.Sub(freeSince)
+		atEnd := plan.Missed(a.named, free)
+		acq.missed = slices.DeleteFunc(planOf(a.Observed.electors.planned).Missed(a.named, free), func(host string) bool { return !slices.Contains(atEnd, host) })
 	}
 	return acq
 }
@@ -187,7 +190,7 @@ func (a adopted) recordAbsences(acq acquisition, r *record) {
 			missed := r.RevokedFor
 			missed.At, missed.Outrun = roundUpToSecond(a.Now), !slices.Contains(acq.missed, c.Name)
 			absences = append(absences, missed)
-		case running && a.letClaimExpire(c), acq.stayedAway(c) && !c.Observed.aliveSince.After(acq.lastTerm.Stopped):
+		case running && a.letClaimExpire(c), acq.stayedAway(c) && !latest(c.Observed.aliveSince, c.Observed.restartSeen).After(acq.lastTerm.Stopped):
 			absences = append(absences, absenceOf(c, a.Now))
 		case recordedIndex >= 0:
 			absences = append(absences, r.Absences[recordedIndex])

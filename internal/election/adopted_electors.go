@@ -38,8 +38,8 @@ type electors struct {
 	revoked time.Time
 	// cleared is when this coordinator removed the holder from the Lease. It is reset when the lease has a new holder.
 	cleared time.Time
-	// replanned is when the reservation last changed.
-	replanned time.Time
+	// planned is the reservation with which the current or last vacancy began.
+	planned protocol.Reservation
 	// client is the election library that the electors appear to use, as detected in the term whose acquireTime is clientTerm.
 	client     protocol.Client
 	clientTerm protocol.Stamp
@@ -138,8 +138,8 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	}
 	e := &o.electors
 	e.steeredSince = cmp.Or(e.steeredSince, now)
-	if protocol.ReservationOf(lease) != protocol.ReservationOf(o.Last) {
-		e.replanned = now
+	if protocol.HolderOf(lease) == "" && (protocol.HolderOf(o.Last) != "" || !o.turnsHaveBegun(now)) {
+		e.planned = protocol.ReservationOf(lease)
 	}
 	if o.ObserveOnly != "" && o.ObserveOnly == o.misfit() {
 		// The Lease's annotation now says why it is only observed. Forget this copy, so that removing the annotation retries steering.

@@ -45,11 +45,7 @@ const (
 // client-go before 0.34 does not retry a failed release. So a held Lease is not written if the same standbys could acquire it either way.
 func (a adopted) needsReservation(wanted protocol.Reservation) bool {
 	stored := protocol.ReservationOf(a.Lease)
-	if a.status.Phase == protocol.PhaseHeld {
-		// The second turn can wait until the term has ended.
-		stored.SecondTurn = wanted.SecondTurn
-	}
-	if a.status.Phase != protocol.PhaseHeld || stored.Window != wanted.Window || len(a.drains()) > 0 {
+	if a.status.Phase != protocol.PhaseHeld || stored.Window != wanted.Window || stored.SecondTurn != wanted.SecondTurn || len(a.drains()) > 0 {
 		return stored != wanted
 	}
 	return slices.ContainsFunc(a.members, func(c Candidate) bool {

@@ -25,7 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// planGrace is how long after a release the coordinator may still narrow the plan. Later, that would cut a turn short.
+// planGrace is how long after a release the coordinator may still make its plan.
 const planGrace = 500 * time.Millisecond
 
 // reservation returns the plan for the next or present vacancy, as the decision stores it on the Lease (rule 28).
@@ -50,23 +50,42 @@ func (a adopted) reservation(d Decision) protocol.Reservation {
 	if len(plan) > 0 && (len(plan[0].Pods) < len(v.Pods) || len(a.drains()) > 0) {
 		r.Successors = a.hostsOf(plan[0], v.Pods)
 	}
-	if len(plan) > 1 {
+	// Each write costs a holder a conflict, so a held Lease has no second turn to keep up to date.
+	if hasEnded := protocol.HeldBy(a.Lease) == "" || d.Action == Revoke || d.Action == Vacate; hasEnded && len(plan) > 1 {
 		r.SecondTurn = a.hostsOf(plan[1], v.Pods)
 	}
-	if hasBegun := a.lease.Holder == "" && a.Now.After(a.Observed.LastRelease.At.Add(planGrace)); !hasBegun {
-		return r
+	if a.lease.Holder == "" && a.Observed.turnsHaveBegun(a.Now) {
+		return a.amended(stored, r, v.Pods)
 	}
-	// From now on, the first turn may only admit more Pods, or lose a drained one.
-	losesTurn := func(c Verdict) bool { return !c.Drained() && admits(stored, c.Candidate) && !admits(r, c.Candidate) }
-	if !slices.ContainsFunc(a.ranking.best(), losesTurn) {
-		stored.Successors = r.Successors
-	}
-	return stored
+	return r
 }
 
-// storedPlan returns the plan that the Lease states.
-func (a adopted) storedPlan() (plan turns.Plan) {
-	r := protocol.ReservationOf(a.Lease)
+// turnsHaveBegun reports whether a Lease without a holder has been free for so long that a narrower plan would cut a turn short.
+func (o *Observations) turnsHaveBegun(now time.Time) bool {
+	return now.After(o.LastRelease.At.Add(planGrace))
+}
+
+// amended returns the reservation once the turns have begun. They may then admit more Pods, but lose only a drained one.
+func (a adopted) amended(stored, wanted protocol.Reservation, pods []turns.Pod) protocol.Reservation {
+	losesTurn := func(c Verdict) bool { return !c.Drained() && admits(stored, c.Candidate) && !admits(wanted, c.Candidate) }
+	if slices.ContainsFunc(a.ranking.best(), losesTurn) || wanted.Successors == stored.Successors {
+		return stored
+	}
+	amended := protocol.Reservation{Successors: wanted.Successors, Window: stored.Window}
+	if stored.SecondTurn != "" && wanted.Successors != "" {
+		var second turns.Turn
+		for _, p := range pods {
+			if c := a.member(p.Name); admits(wanted, c) || !p.Drained() && admits(protocol.Reservation{Successors: stored.SecondTurn}, c) {
+				second.Pods = append(second.Pods, p.Name)
+			}
+		}
+		amended.SecondTurn = a.hostsOf(second, pods)
+	}
+	return amended
+}
+
+// planOf returns the plan that a reservation states.
+func planOf(r protocol.Reservation) (plan turns.Plan) {
 	for i, hosts := range r.Turns() {
 		plan = append(plan, turns.Turn{Pods: strings.Split(hosts, ","), End: time.Duration(i+1) * r.Window})
 	}

@@ -53,6 +53,8 @@ type CandidateObservations struct {
 
 	// aliveSince is when the candidate's process last started, or answered a ping late.
 	aliveSince time.Time
+	// lastStart is strategy.Pod.LastStart, and restartSeen when that last changed.
+	lastStart, restartSeen time.Time
 
 	uid, instance string
 	// stamp is the last timestamp that signOfLife returned for the candidate.
@@ -60,15 +62,12 @@ type CandidateObservations struct {
 	priority int32
 }
 
-// signOfLife returns the timestamp that shows a candidate to be alive: its renewTime or, for a running Pod, the last start of a container.
+// signOfLife returns the timestamp that shows a candidate to be alive: its renewTime or, for a Pod, its container's start time.
 func signOfLife(c *strategy.Candidate) time.Time {
-	switch {
-	case c.Kind != strategy.Adopted:
-		return c.Renewed
-	case c.Pod.Started.IsZero():
-		return time.Time{}
+	if c.Kind == strategy.Adopted {
+		return c.Pod.Started
 	}
-	return latest(c.Pod.Started, c.Pod.LastStart)
+	return c.Renewed
 }
 
 // IsNew reports whether this LeaseCandidate was not seen before.
@@ -111,6 +110,9 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 		o.failed = time.Time{}
 		o.Successor = ""
 		o.succeeded = time.Time{}
+	}
+	if c.Pod != nil && c.Pod.LastStart.After(o.lastStart) {
+		o.lastStart, o.restartSeen = c.Pod.LastStart, now
 	}
 	o.instance = instance
 	o.asked = time.Time{}

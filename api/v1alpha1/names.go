@@ -221,6 +221,18 @@ const (
 // "sidecar". A cordon does not end such a leader's term, unless a LeasePolicy has "ignoreCordons: false".
 const WrapperLabel = Group + "/wrapper"
 
+// Names of standing adoption, which adopts every plain election of a cluster, now and later.
+const (
+	// StandingAdoptionLabel has the value "true" on a LeasePolicy that standing adoption has created. Without spec.pods, such a policy
+	// keeps its lease unadopted. With the value "false", the label keeps standing adoption out of a Namespace.
+	StandingAdoptionLabel = Group + "/standing-adoption"
+	// AdoptedGenerationAnnotation is the generation of a LeasePolicy when standing adoption last wrote its spec. At any other generation,
+	// the policy is the user's.
+	AdoptedGenerationAnnotation = Group + "/adopted-generation"
+	// AdopterLabel has the value "true" on the Deployment that runs standing adoption.
+	AdopterLabel = Group + "/adopter"
+)
+
 // LeaseAnnotations returns the names of all annotations that have a meaning on a Lease. Its only label is SteeredLabel. Anything
 // else under the prefix is a mistake, or belongs to a later release.
 func LeaseAnnotations() []string {

@@ -35,6 +35,23 @@ pods:
   # admission policies on Leases.
   enabled: false
 
+adopt:
+  # Adopt every controller that uses plain leader election, now and later; see `docs/tasks/adopt-everything.md`. This implies `pods.enabled`.
+  enabled: false
+  # Only in these namespaces. Each is a name, or a pattern such as `team-*`. If empty, in all.
+  namespaces: []
+  # Never in these namespaces, which may be patterns too.
+  excludeNamespaces: []
+  # Also adopt the control plane, where a healthy leader is stopped for an older version or a cordon.
+  controlPlane: false
+  # Requests and limits of the Pod that adopts.
+  resources:
+    limits:
+      memory: 512Mi
+    requests:
+      cpu: 10m
+      memory: 64Mi
+
 guard:
   # Run a guard Pod on each control-plane node, in `kube-system`, for Cluster API and kOps; see `docs/tasks/replace-machines.md`.
   enabled: false
@@ -78,6 +95,18 @@ prometheus:
   # Labels of the monitor and the alerts. Add those by which your Prometheus selects them.
   labels:
     app.kubernetes.io/name: lease-coordinator
+
+dashboard:
+  # Install the dashboard as a ConfigMap with the label `grafana_dashboard`, for Grafana's sidecar.
+  enabled: false
+
+networkPolicy:
+  # Let the coordinator's Pods reach only DNS and the ports 443 and 6443, and admit scrapes only from namespaces with the label `metrics=enabled`.
+  enabled: false
+
+flowControl:
+  # Reserve seats in kube-apiserver for the coordinator, so that elections go on under overload.
+  enabled: false
 
 # Requests and limits. The default suits 10,000 leases with registered candidates, or 1,000 adopted ones.
 # It has no CPU limit, since throttling would delay elections.

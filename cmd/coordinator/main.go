@@ -46,5 +46,6 @@ func run(ctx context.Context, args []string, streams cli.Streams) int {
 func newCommand(streams cli.Streams) *cobra.Command {
 	command := coordinator.NewCommand(streams.ErrOut)
 	command.AddCommand(cli.Commands(streams)...)
+	command.AddCommand(cli.NewAdopter(streams))
 	return command
 }

@@ -23,6 +23,8 @@ components:
 - ../critical
 # Adopted leases, fast failover and cordons, for which the coordinator reads Pods and nodes:
 # - ../pods
+# With ../pods, adopts every controller that uses plain leader election, now and later:
+# - ../adopt
 # With ../pods, moves the control plane's leaders off a node whose kube-apiserver announces its stop:
 # - ../apiserver-shutdown
 # With ../pods, moves them off a node that Cluster API or kOps is about to remove:

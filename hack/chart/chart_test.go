@@ -22,6 +22,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +31,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
 
@@ -70,7 +72,7 @@ func helmTemplate(t *testing.T, chart string, flags ...string) ([]byte, error) {
 	if err != nil {
 		t.Fatal("building helm: ", err)
 	}
-	cmd := exec.CommandContext(t.Context(), helm, append([]string{"template", "coordinator", chart, "--namespace=" + namespace}, flags...)...)
+	cmd := exec.CommandContext(t.Context(), helm, append([]string{"template", "coordinator", chart, "--skip-tests", "--namespace=" + namespace}, flags...)...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -96,12 +98,16 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		// but changes an object of the kustomizations, or leaves it out.
 		but func(object runtime.Object) (keep bool)
 	}{
-		"by default":       {same: []kustomization{base}},
-		"a ServiceMonitor": {value: "prometheus.monitor=ServiceMonitor", same: []kustomization{{"default", []string{"prometheus"}}}},
-		"a PodMonitor":     {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
-		"Pods":             {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
-		"a guard":          {value: "pods.enabled=true,guard.enabled=true", same: []kustomization{{"default", []string{"pods", "guard"}}}},
-		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy/leases"}}},
+		"by default":        {same: []kustomization{base}},
+		"a ServiceMonitor":  {value: "prometheus.monitor=ServiceMonitor", same: []kustomization{{"default", []string{"prometheus"}}}},
+		"a PodMonitor":      {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
+		"Pods":              {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
+		"a guard":           {value: "pods.enabled=true,guard.enabled=true", same: []kustomization{{"default", []string{"pods", "guard"}}}},
+		"standing adoption": {value: "adopt.enabled=true", same: []kustomization{{"default", []string{"pods", "adopt"}}}},
+		"a dashboard":       {value: "dashboard.enabled=true", same: []kustomization{{"default", []string{"prometheus/dashboard"}}}},
+		"a NetworkPolicy":   {value: "networkPolicy.enabled=true", same: []kustomization{{"default", []string{"network-policy"}}}},
+		"flow control":      {value: "flowControl.enabled=true", same: []kustomization{{"default", []string{"flow-control"}}}},
+		"admission policy":  {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy/leases"}}},
 		"in-tree replaced": {
 			value: "extraArgs={--in-tree=replace}", same: []kustomization{base},
 			but: func(object runtime.Object) bool {
@@ -136,8 +142,46 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 			if !strings.Contains(test.value, "replace") {
 				maps.DeleteFunc(want, func(id, _ string) bool { return slices.Contains(inTreeLockObjects, id) })
 			}
-			compare(t, read(t, got, nil), want)
+			// The chart's admission policies have names of their own, so that a user's copy can stand beside them.
+			compare(t, read(t, bytes.ReplaceAll(got, []byte("lease-coordinator-helm-"), []byte("lease-coordinator-")), nil), want)
 		})
+	}
+}
+
+func TestNoNameOfConfigPolicy(t *testing.T) {
+	chart := rendered(t, committed, "--set=admissionPolicy.enabled=true")
+	for id := range build(t, []kustomization{{folder: "policy"}}, nil) {
+		if chart[id] != "" {
+			t.Errorf("both have %s", id)
+		}
+	}
+}
+
+// The manual's objects for Flux and Argo CD name the chart, and have values that turn standing adoption on.
+func TestManyClusters(t *testing.T) {
+	page, err := os.ReadFile(root + "/docs/tasks/deploy.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for kind, fields := range map[string]struct{ chart, values []string }{
+		"HelmRelease": {[]string{"spec", "chart", "spec", "chart"}, []string{"spec", "values"}},
+		"Application": {[]string{"spec", "source", "path"}, []string{"spec", "source", "helm", "valuesObject"}},
+	} {
+		var object unstructured.Unstructured
+		if err := yaml.Unmarshal(regexp.MustCompile("apiVersion: .*\nkind: "+kind+"\n[^`]*").Find(page), &object); err != nil {
+			t.Fatal(err)
+		}
+		chart, _, errChart := unstructured.NestedString(object.Object, fields.chart...)
+		values, _, errValues := unstructured.NestedMap(object.Object, fields.values...)
+		text, err := yaml.Marshal(values)
+		file := filepath.Join(t.TempDir(), "values.yaml")
+		if err := errors.Join(errChart, errValues, err, os.WriteFile(file, text, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		adopter := rendered(t, filepath.Join(root, chart), "--values="+file)["Deployment "+namespace+"/lease-coordinator-adopter"]
+		if !strings.Contains(adopter, "registry.example.com/lease-coordinator:dev") {
+			t.Errorf("%s: the adopter is %q", kind, adopter)
+		}
 	}
 }
 

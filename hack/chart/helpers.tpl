@@ -11,6 +11,14 @@ does not render without them.
 {{- end }}
 {{- include "lease-coordinator.fill" (list .Values DEFAULTS_ADDED_LATER) }}
 {{- include "lease-coordinator.dropNulls" .Values }}
+{{- if .Values.adopt.enabled }}{{ $_ := set .Values.pods "enabled" true }}{{ end }}
+{{- end }}
+
+{{- define "lease-coordinator.adopterFlags" -}}
+{{- $flags := ternary (list "--control-plane") (list) (.Values.adopt.controlPlane | default false) }}
+{{- range .Values.adopt.namespaces }}{{ $flags = append $flags (print "--namespaces=" .) }}{{ end }}
+{{- range .Values.adopt.excludeNamespaces }}{{ $flags = append $flags (print "--exclude-namespaces=" .) }}{{ end }}
+{{- toJson $flags }}
 {{- end }}
 
 {{- /* Helm drops a null together with the default that it removes. With --reuse-values, that default is gone, and the null stays. */}}
@@ -166,6 +174,8 @@ the user's, and would leave without any coordinator the leases of a strategy tha
 {{- fail "guard.tolerations must not tolerate a cordon, or Cluster API's drains would never end; give each toleration the key of one of your taints" }}
 {{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $config.namespaces $config.dryRun $alone) }}
 {{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard, config.namespaces or config.dryRun" }}
+{{- else if and $alone .Values.adopt.enabled }}
+{{- fail "adopt.enabled needs leader election, since the coordinator records its settings on its lock" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}
 {{- fail "config.leaderElection.leaderElect=false needs replicaCount=1" }}
 {{- else if not (regexMatch $anyAddress $config.health.bindAddress) }}

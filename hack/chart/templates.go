@@ -46,6 +46,8 @@ var (
 	helpers string
 	//go:embed NOTES.txt
 	notes string
+	//go:embed test.yaml.tmpl
+	testPod string
 )
 
 // restoreDefaults begins every template; helpers.tpl says why.
@@ -88,6 +90,10 @@ var parts = []part{
 	{name: "pods", action: "if or .Values.pods.enabled .Values.config.watchPods", folder: "default", components: []string{"pods"}},
 	{name: "apiserver-shutdown", action: "if .Values.config.drainOnAPIServerShutdown", folder: "default", components: []string{"apiserver-shutdown"}},
 	{name: "guard", action: "if .Values.guard.enabled", folder: "default", components: []string{"guard"}},
+	{name: "adopter", action: "if .Values.adopt.enabled", folder: "default", components: []string{"adopt"}},
+	{name: "dashboard", action: "if .Values.dashboard.enabled", folder: "default", components: []string{"prometheus/dashboard"}},
+	{name: "network-policy", action: "if .Values.networkPolicy.enabled", folder: "default", components: []string{"network-policy"}},
+	{name: "flow-control", action: "if .Values.flowControl.enabled", folder: "default", components: []string{"flow-control"}},
 	{name: "policy", action: "if .Values.admissionPolicy.enabled", folder: "policy/leases"},
 }
 
@@ -151,6 +157,7 @@ func hashOf(files map[string]string) string {
 func makeTemplates(config, imageName string) (map[string]string, error) {
 	files := map[string]string{
 		"templates/NOTES.txt": restoreDefaults + notes,
+		"templates/test.yaml": restoreDefaults + testPod,
 		"values.schema.json":  allowingNulls(strings.Replace(schema, `"config": {}`, `"config": `+configSchema(), 1)),
 	}
 	defaults := defaults{"image.repository": imageName}

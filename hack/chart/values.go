@@ -19,6 +19,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -51,8 +52,10 @@ func literal(value any) string {
 var (
 	actions   = regexp.MustCompile(`HELM[0-9a-f]+`)
 	optionals = regexp.MustCompile(`(?m)^( +)(\w+): OPTIONAL(HELM[0-9a-f]+)$`)
-	// names are those of objects, and references to them. The plugin knows the policies by theirs.
-	names = regexp.MustCompile(`(?m)((?: name|policyName|service-account\.name): )lease-coordinator(-[a-z-]+)?$`)
+	// knownByName matches the admission policies of config/pods, whose names the coordinator and the plugin know.
+	knownByName = regexp.MustCompile(`(?m)^  name: lease-coordinator-(adoption|steering)$`)
+	// names are those of objects, and references to them.
+	names = regexp.MustCompile(`(?m)((?: name|policyName|serviceAccountName|service-account\.name): )lease-coordinator(-[a-z-]+)?$`)
 )
 
 func pipelineOf(action string) string {
@@ -64,8 +67,7 @@ func pipelineOf(action string) string {
 func templated(text string) string {
 	text = strings.NewReplacer("{{", "{{`{{`}}", ": lease-coordinator-system\n", ": "+action("$.Release.Namespace")+"\n",
 		"scheme: https", "scheme: "+action(`dig "metrics" "secure" true .Values.config | ternary "https" "http"`)).Replace(text)
-	// Every release has a policy for tenants and one for candidates, so those need names of their own.
-	if !strings.Contains(text, "kind: ValidatingAdmissionPolicy") || strings.Contains(text, "-tenant-policies") || strings.Contains(text, "name: lease-coordinator-candidates") {
+	if !knownByName.MatchString(text) {
 		text = names.ReplaceAllString(text, `${1}"{{ include "lease-coordinator.name" $$ }}${2}"`)
 	}
 	text = optionals.ReplaceAllStringFunc(text, func(line string) string {
@@ -99,7 +101,17 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 	case "CustomResourceDefinition":
 		// With the definition, all objects of its kind would go.
 		metadata["annotations"].(fields)[resourcePolicy] = "keep"
+	case "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding":
+		renamePolicy(object)
+	case "FlowSchema":
+		subjects := object.Object["spec"].(fields)["rules"].([]any)[0].(fields)["subjects"].([]any)
+		subjects[0].(fields)["serviceAccount"].(fields)["name"] = action("%s", helper("serviceAccount"))
+		// The static Pods' user keeps its name.
+		subjects[1].(fields)["user"].(fields)["name"] = action("%q", chartName)
 	case "ConfigMap":
+		if object.GetName() != chartName {
+			break
+		}
 		data := object.Object["data"].(fields)
 		var file fields
 		if err := yaml.Unmarshal([]byte(data["config.yaml"].(string)), &file); err != nil {
@@ -107,9 +119,12 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 		}
 		d["config"], data["config.yaml"] = file, action("%s", helper("config"))
 	case "Deployment":
-		if spec := object.Object["spec"].(fields); object.GetName() == chartName+"-guard" {
+		switch spec := object.Object["spec"].(fields); object.GetName() {
+		case chartName + "-guard":
 			d.replaceInGuard(spec)
-		} else {
+		case chartName + "-adopter":
+			d.replaceInAdopter(spec)
+		default:
 			d.replaceInDeployment(spec)
 		}
 	case "ServiceAccount":
@@ -135,6 +150,34 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 	}
 	metadata["labels"] = optional("merge %s $.Values.commonLabels", labels)
 	return nil
+}
+
+// renamePolicy gives the admission policies of config/policy other names, since users apply that folder by hand too.
+func renamePolicy(object *unstructured.Unstructured) {
+	rest, _ := strings.CutPrefix(object.GetName(), chartName)
+	if !slices.Contains([]string{"-candidates", "-leases", "-pods"}, rest) {
+		return
+	}
+	object.SetName(chartName + "-helm" + rest)
+	if spec := object.Object["spec"].(fields); spec["policyName"] != nil {
+		spec["policyName"] = object.GetName()
+	}
+}
+
+// replaceInAdopter places the Pod as the coordinator's are. It takes neither their priority nor their affinity, which is about each other.
+func (d defaults) replaceInAdopter(spec fields) {
+	template := spec["template"].(fields)
+	metadata, pod := template["metadata"].(fields), template["spec"].(fields)
+	container := pod["containers"].([]any)[0].(fields)
+	metadata["labels"] = action("merge %s .Values.podLabels .Values.commonLabels", literal(metadata["labels"]))
+	metadata["annotations"] = optional(".Values.podAnnotations")
+	container["image"], container["imagePullPolicy"] = action("%s", helper("image")), optional(".Values.image.pullPolicy")
+	container["args"] = action("concat %s (%s | fromJsonArray)", literal(container["args"]), helper("adopterFlags"))
+	d.value("adopt.resources", container, "resources")
+	container["securityContext"], pod["securityContext"] = optional(".Values.securityContext"), optional(".Values.podSecurityContext")
+	for _, field := range []string{"imagePullSecrets", "nodeSelector", "tolerations"} {
+		pod[field] = optional(".Values.%s", field)
+	}
 }
 
 // replaceInRole gives the coordinator the permissions for whichever lock its configuration chooses.

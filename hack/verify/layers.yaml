@@ -98,6 +98,10 @@ linters:
           <<: *layer
           files: ["!$test", "${base-path}/internal/candidacy/**"]
           allow: [*api, *protocol, *strategy]
+        standing:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/standing/**"]
+          allow: [*api, *strategy]
         podinfo:
           <<: *layer
           files: ["!$test", "${base-path}/internal/podinfo/**"]
@@ -160,11 +164,11 @@ linters:
         inspect:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/**"]
-          allow: [*api, *console, github.com/lease-coordinator/coordinator/internal/controller/workloads, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, &shell github.com/lease-coordinator/coordinator/internal/shell, *strategy, *trial]
+          allow: [*api, *console, github.com/lease-coordinator/coordinator/internal/controller/workloads, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, &shell github.com/lease-coordinator/coordinator/internal/shell, *strategy, *trial, &standing github.com/lease-coordinator/coordinator/internal/standing]
         inspect-doctor-checks:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/doctor/checks/**"]
-          allow: [*api, *election, *kube, *podcandidate, *podinfo, *protocol, github.com/lease-coordinator/coordinator/internal/inspect/stale, *shell, *strategy, *trial]
+          allow: [*api, *election, *kube, *podcandidate, *podinfo, *protocol, github.com/lease-coordinator/coordinator/internal/inspect/stale, *shell, *strategy, *trial, *standing]
         inspect-stale:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/stale/**"]
@@ -196,7 +200,7 @@ linters:
         cli:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/**"]
-          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy, *version]
+          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy, *version, *standing]
         cli-cmdbase:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/cmdbase/**"]
@@ -204,7 +208,7 @@ linters:
         cli-adopt:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/adopt/**"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy, *standing, github.com/lease-coordinator/coordinator/internal/controller/workloads]
         cli-fencingpolicy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/fencingpolicy/**"]

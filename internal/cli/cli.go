@@ -33,6 +33,7 @@ import (
 	"github.com/spf13/cobra"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
@@ -40,13 +41,18 @@ import (
 // Commands returns the commands that change nothing, for the cluster of a kubeconfig.
 func Commands(streams Streams) []*cobra.Command {
 	commands := []*cobra.Command{
-		NewExplain(streams, Kubeconfig()), NewPlan(streams, Kubeconfig()), NewDoctor(streams, Kubeconfig()), NewFencingPolicy(streams),
+		NewStatus(streams, Kubeconfig()), NewExplain(streams, Kubeconfig()), NewPlan(streams, Kubeconfig()), NewDoctor(streams, Kubeconfig()), NewFencingPolicy(streams),
 		NewCheckConfig(streams), NewVersion(streams, Kubeconfig()), newCompletion(streams), console.NewOptions(),
 	}
 	for _, command := range commands {
 		nameArguments(command)
 	}
 	return commands
+}
+
+// NewAdopter returns the command that runs standing adoption.
+func NewAdopter(streams Streams) *cobra.Command {
+	return adopt.NewStandingCommand(streams, Kubeconfig())
 }
 
 // Streams are what a command reads and writes.

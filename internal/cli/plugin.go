@@ -23,6 +23,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/cli/uninstall"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
@@ -83,6 +84,7 @@ something first prints what will happen, and asks you to confirm.`,
 	}{
 		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewStatus, NewList, NewWatch, NewHistory, NewReport, NewExplain, NewPlan, NewDoctor}},
 		{"Change who leads:", []func(Streams, Cluster) *cobra.Command{adopt.NewCommand, adopt.NewUndoCommand, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
+		{"Remove lease-coordinator:", []func(Streams, Cluster) *cobra.Command{uninstall.NewCommand}},
 	}
 	for _, group := range groups {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

@@ -53,7 +53,7 @@ func NewStatus(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "status",
 		Short: "Show on one screen whether the coordinator and its leases are well",
 		Long: `Show the active coordinator with its version and mode, the health of its Pods, the API in use, the coordinated leases
-by state and strategy, and any drain, pause or hand-off that is pending. This covers all namespaces unless you pass
+by state and strategy, standing adoption if it is on, and any drain, pause or hand-off that is pending. This covers all namespaces unless you pass
 --namespace.
 
 Healthy means that a coordinator is active, that doctor has no error about these leases, and that every setting is in
@@ -166,6 +166,13 @@ func readFacts(ctx context.Context, r *cmdbase.Reading, asksForAll bool) (f stat
 		func() { known = reader.Facts(ctx, read.Cluster, read.Settings, f.Namespace, read.Now) })
 	known.Files, known.Namespaces = filesOf(locks, nil), config.NamespacesHandledBy(locks)
 	leases, findings := checks.ExamineLeases(known)
+	if f.Adopters = known.Adopters; len(f.Adopters) > 0 {
+		for _, lease := range read.Leases(f.Namespace) {
+			if cmdbase.IsPlain(read.Of(types.NamespacedName{Namespace: lease.Namespace, Name: lease.Name})) {
+				f.PlainLeases++
+			}
+		}
+	}
 	var keys []types.NamespacedName
 	for _, x := range leases {
 		if f.Namespace == "" || x.Key.Namespace == f.Namespace {
@@ -189,8 +196,9 @@ func readFacts(ctx context.Context, r *cmdbase.Reading, asksForAll bool) (f stat
 		return !isAboutAll && !selected[found.Object] && (r.Selector != "" || !isInNamespace)
 	})
 	if len(f.Coordinators) > 0 && f.CoordinatorsUnknown == "" {
+		isHandled := read.IsHandled()
 		for _, key := range slices.CompactFunc(keys, func(a, b types.NamespacedName) bool { return a.Namespace == b.Namespace }) {
-			if !slices.ContainsFunc(locks, func(lock *coordinationv1.Lease) bool { return config.MayHandle(lock, key.Namespace) }) {
+			if !isHandled(key.Namespace) {
 				f.Unhandled = append(f.Unhandled, key.Namespace)
 			}
 		}

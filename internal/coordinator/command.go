@@ -40,7 +40,7 @@ kube-controller-manager and kube-scheduler, and with programs that use client-go
 with controllers that use plain (uncoordinated) leader election, after you run 'kubectl lease-coordinator adopt' for their leases.
 
 The coordinator starts to change leaders as soon as it runs. To keep it from doing so in the wrong cluster, you must pass
---kubeconfig when you run it outside a Pod. The subcommands only read from the cluster.
+--kubeconfig when you run it outside a Pod. Except for 'adopter', the subcommands only read from the cluster.
 
 Exit codes: 0 after SIGTERM or SIGINT, 1 if it could not run, 2 if the flags or the configuration file are invalid.`,
 		Args:    cobra.NoArgs,

@@ -31,6 +31,11 @@ func ParsePattern(text string) (Pattern, error) {
 	return Pattern(text), validatePart("lease", text, validation.IsDNS1123Subdomain, ".")
 }
 
+// ParseNamespacePattern is ParsePattern for the names of namespaces.
+func ParseNamespacePattern(text string) (Pattern, error) {
+	return Pattern(text), validatePart("namespace", text, validation.IsDNS1123Label, "")
+}
+
 // IsName reports whether the pattern matches one name only.
 func (p Pattern) IsName() bool { return isName(string(p)) }
 

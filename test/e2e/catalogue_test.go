@@ -17,16 +17,21 @@ package e2e
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/diff"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -83,6 +88,40 @@ func TestCatalogue(t *testing.T) {
 				c.checkAdopted(t)
 			})
 		})
+	}
+}
+
+// Standing adoption writes the policies that adopt --all would, and no other.
+func TestCatalogueUnderStandingAdoption(t *testing.T) {
+	t.Parallel()
+	c, ctx := newCatalogueCluster(t, 2), t.Context()
+	if !c.each(t, "install", func(t *testing.T, m *imitation) { m.install(ctx, t) }) {
+		return
+	}
+	specs := func(list v1alpha1.LeasePolicyList) map[client.ObjectKey]v1alpha1.LeasePolicySpec {
+		byKey := map[client.ObjectKey]v1alpha1.LeasePolicySpec{}
+		for _, p := range list.Items {
+			byKey[client.ObjectKeyFromObject(&p)] = p.Spec
+		}
+		return byKey
+	}
+	want := specs(printedPolicies(t, c.pluginVerbatim(t, "adopt --all -A --dry-run -o json", 0)))
+	adopter, err := c.Nodes[0].StartAdopter(ctx)
+	failOn(t, err)
+	var stored v1alpha1.LeasePolicyList
+	err = wait.PollUntilContextTimeout(ctx, time.Second, adoptedWithin, true, func(ctx context.Context) (bool, error) {
+		err := c.api.List(ctx, &stored)
+		return len(stored.Items) >= len(want), err
+	})
+	failOn(t, errors.Join(err, adopter.Stop(ctx), c.api.List(ctx, &stored)))
+	got := specs(stored)
+	if !equality.Semantic.DeepEqual(want, got) {
+		t.Errorf("the policies differ from those of adopt --all:\n%s\n%s", diff.Diff(want, got), adopter.LogTail(30))
+	}
+	for _, l := range c.leases() {
+		if _, isAdopted := got[l.Key()]; isAdopted != (l.Use == catalogue.Election) {
+			t.Errorf("%s is adopted: %t", l.Key(), isAdopted)
+		}
 	}
 }
 
@@ -204,10 +243,7 @@ func (l imitatedLease) checkContainer(t *testing.T, source, container string) {
 // containersToWrite returns the container of each policy in the JSON at the end of the plugin's output.
 func containersToWrite(t *testing.T, said string) map[client.ObjectKey]string {
 	t.Helper()
-	var policies v1alpha1.LeasePolicyList
-	if err := json.Unmarshal([]byte(said[strings.Index(said, "\n{\n")+1:]), &policies); err != nil {
-		t.Fatalf("%v:\n%s", err, said)
-	}
+	policies := printedPolicies(t, said)
 	containers := map[client.ObjectKey]string{}
 	for _, policy := range policies.Items {
 		containers[client.ObjectKeyFromObject(&policy)] = policy.Spec.Pods.Container
@@ -504,4 +540,13 @@ func (c *catalogueCluster) checkDrain(t *testing.T, node string) {
 	if !passed {
 		t.Log(said)
 	}
+}
+
+// printedPolicies returns those that adopt -o json has printed after its remarks.
+func printedPolicies(t *testing.T, said string) (policies v1alpha1.LeasePolicyList) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(said[strings.Index(said, "\n{\n")+1:]), &policies); err != nil {
+		t.Fatalf("%v:\n%s", err, said)
+	}
+	return policies
 }

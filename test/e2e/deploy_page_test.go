@@ -22,7 +22,6 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
-	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 const (
@@ -34,7 +33,6 @@ const (
 // docker, Helm does not wait for Pods, and the coordinator is a process with the chart's roles.
 func TestDeployPage(t *testing.T) {
 	t.Parallel()
-	prerequisite.Program(t, "jq")
 	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
 	h, user := newHelm(t, a.cluster), newReader(t, a.node, deployPage)
 	user.folder = h.root
@@ -55,11 +53,11 @@ func TestDeployPage(t *testing.T) {
 		policies        = "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings -o name"
 	)
 	before := user.runs(policies)
-	user.sees("validatingadmissionpolicybinding.admissionregistration.k8s.io/lease-coordinator-candidates", before)
+	user.sees("validatingadmissionpolicybinding.admissionregistration.k8s.io/lease-coordinator-helm-candidates", before)
 	user.types(installPolicies, withoutPods...)
 	after := user.runs(policies)
 	for _, kind := range []string{"validatingadmissionpolicy", "validatingadmissionpolicybinding"} {
-		for _, name := range []string{"lease-coordinator-pods", "lease-coordinator-leases"} {
+		for _, name := range []string{"lease-coordinator-helm-pods", "lease-coordinator-helm-leases"} {
 			object := kind + ".admissionregistration.k8s.io/" + name + "\n"
 			if strings.Contains(before, object) || !strings.Contains(after, object) {
 				t.Errorf("the command has not added %s", object)
@@ -92,9 +90,6 @@ func TestDeployPage(t *testing.T) {
 	for _, name := range v1alpha1.LeaseAnnotations() {
 		annotations[name] = "1"
 	}
-	// These would make it an adopted lease, which unadopt cleans before the loop sees it.
-	delete(annotations, v1alpha1.AdoptAnnotation)
-	delete(annotations, v1alpha1.SelectorAnnotation)
 	a.heldLease("l", "leader")
 	a.annotateLease(annotations)
 
@@ -102,7 +97,7 @@ func TestDeployPage(t *testing.T) {
 	_, err = a.node.StartControllerManager(a.ctx, framework.ComponentOptions{Plain: true, Args: []string{"--use-service-account-credentials"}})
 	a.must(err)
 	user.waits = patience
-	// A coordinator adopts a lease of its configuration file again after unadopt, and operators leave marks on Pods.
+	// The coordinator leaves a label on a Lease, and operators leave marks on Pods.
 	user.runs("kubectl -n " + a.ns + " label lease l " + v1alpha1.SteeredLabel + "=true")
 	user.runs("kubectl -n " + a.ns + " annotate pods --all " + v1alpha1.PriorityAnnotation + "=10 " + v1alpha1.IneligibleAnnotation + "=drill")
 	block, err := user.page.After(uninstalling)
@@ -128,7 +123,6 @@ func TestDeployPage(t *testing.T) {
 // cleansUpAfterProcesses runs the block for uninstalling where the coordinators were processes, with no release and no namespace.
 func (a *arena) cleansUpAfterProcesses() {
 	a.Helper()
-	prerequisite.Program(a, "jq")
 	user := newReader(a, a.node, deployPage)
 	script, err := user.page.After(uninstalling)
 	a.must(err)

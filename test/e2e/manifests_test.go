@@ -52,6 +52,7 @@ var installs = []struct {
 	{"config/default", nil},
 	{"config/default", []string{"config/prometheus", "config/prometheus/dashboard", "config/network-policy", "config/flow-control"}},
 	{"config/default", []string{"config/prometheus/pod-monitor"}},
+	{"config/default", []string{"config/pods", "config/adopt"}},
 	{"config/namespaced", nil},
 	{"config/namespaced", []string{"config/namespaced/metrics", "config/prometheus", "config/network-policy"}},
 	{"config/samples/namespaces", nil},

@@ -64,8 +64,13 @@ func TestGettingStarted(t *testing.T) {
 	install, err := page.After("## Install")
 	must(t, err)
 	run(strings.NewReplacer("make docker", "# make docker", "kind load", "# kind load", "tag=dev", "tag=v0.0.0-kind").Replace(install.Text))
-	if said := session("## Adopt every controller"); !strings.Contains(said, "created: 2. Ready: 2.") {
-		t.Error("both components should be adopted")
+	// The first line of status has the name of a Pod.
+	status, _, err := page.SessionAfter("## Wait until it works")
+	must(t, err)
+	run(status.Text)
+	run("helm test lease-coordinator --namespace lease-coordinator-system")
+	if said := session("which shows its leader"); strings.Count(said, "True Coordinated 1/1") != 2 {
+		t.Error("both policies should be ready")
 	}
 
 	scheduler := func() *coordinationv1.Lease {
@@ -86,16 +91,13 @@ func TestGettingStarted(t *testing.T) {
 		t.Errorf("%q leads since %s after the killed leader's renewal; want another, before the Lease expires", *after.Spec.HolderIdentity, gap)
 	}
 	session("at its next poll")
-	if said := session("## See who leads"); strings.Count(said, "True Coordinated 1/1") != 2 {
-		t.Error("both policies should be ready")
-	}
-	// The first line of status has the name of a Pod.
-	status, _, err := page.SessionAfter("## See what it has gained")
-	must(t, err)
-	run(status.Text)
 	if said := session("`report` compares"); !strings.Contains(said, "1 change of leader (1 Exited)") {
 		t.Error("the report should have the crash")
 	}
+	second, err := page.After("## Install another controller")
+	must(t, err)
+	run(second.Text)
+	session("without a further step")
 }
 
 // TestInstalling installs in each way that needs no clone, as docs/reference/installation.md has it.

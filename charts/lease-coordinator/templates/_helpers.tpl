@@ -26,8 +26,16 @@ does not render without them.
 {{- if not (and (hasKey .Values "podDisruptionBudget") (hasKey .Values "pods") (hasKey .Values "serviceAccount") (hasKey .Values "extraVolumes")) }}
 {{- include "lease-coordinator.fill" (list .Values (fromJson `{"affinity":{"nodeAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"preference":{"matchExpressions":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]},"weight":50}]},"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/name":"lease-coordinator"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"commonLabels":{},"extraArgs":[],"extraEnv":[],"extraVolumeMounts":[],"extraVolumes":[],"fullnameOverride":"","nameOverride":"","podAnnotations":{},"podDisruptionBudget":{"enabled":true},"podLabels":{},"podSecurityContext":{"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}},"pods":{"enabled":false},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"serviceAccount":{"annotations":{},"create":true,"name":""},"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/name":"lease-coordinator"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}]}`)) }}
 {{- end }}
-{{- include "lease-coordinator.fill" (list .Values (fromJson `{"guard":{"enabled":false,"image":"registry.k8s.io/pause:3.10","replicas":3,"sleepSeconds":15,"tolerations":[{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]}}`)) }}
+{{- include "lease-coordinator.fill" (list .Values (fromJson `{"adopt":{"controlPlane":false,"enabled":false,"excludeNamespaces":[],"namespaces":[],"resources":{"limits":{"memory":"512Mi"},"requests":{"cpu":"10m","memory":"64Mi"}}},"dashboard":{"enabled":false},"flowControl":{"enabled":false},"guard":{"enabled":false,"image":"registry.k8s.io/pause:3.10","replicas":3,"sleepSeconds":15,"tolerations":[{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]},"networkPolicy":{"enabled":false}}`)) }}
 {{- include "lease-coordinator.dropNulls" .Values }}
+{{- if .Values.adopt.enabled }}{{ $_ := set .Values.pods "enabled" true }}{{ end }}
+{{- end }}
+
+{{- define "lease-coordinator.adopterFlags" -}}
+{{- $flags := ternary (list "--control-plane") (list) (.Values.adopt.controlPlane | default false) }}
+{{- range .Values.adopt.namespaces }}{{ $flags = append $flags (print "--namespaces=" .) }}{{ end }}
+{{- range .Values.adopt.excludeNamespaces }}{{ $flags = append $flags (print "--exclude-namespaces=" .) }}{{ end }}
+{{- toJson $flags }}
 {{- end }}
 
 {{- /* Helm drops a null together with the default that it removes. With --reuse-values, that default is gone, and the null stays. */}}
@@ -183,6 +191,8 @@ the user's, and would leave without any coordinator the leases of a strategy tha
 {{- fail "guard.tolerations must not tolerate a cordon, or Cluster API's drains would never end; give each toleration the key of one of your taints" }}
 {{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $config.namespaces $config.dryRun $alone) }}
 {{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard, config.namespaces or config.dryRun" }}
+{{- else if and $alone .Values.adopt.enabled }}
+{{- fail "adopt.enabled needs leader election, since the coordinator records its settings on its lock" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}
 {{- fail "config.leaderElection.leaderElect=false needs replicaCount=1" }}
 {{- else if not (regexMatch $anyAddress $config.health.bindAddress) }}

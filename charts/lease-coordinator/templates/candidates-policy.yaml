@@ -24,7 +24,7 @@ metadata:
   {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: "{{ include "lease-coordinator.name" $ }}-candidates"
+  name: "{{ include "lease-coordinator.name" $ }}-helm-candidates"
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -81,9 +81,9 @@ metadata:
   {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: "{{ include "lease-coordinator.name" $ }}-candidates"
+  name: "{{ include "lease-coordinator.name" $ }}-helm-candidates"
 spec:
-  policyName: "{{ include "lease-coordinator.name" $ }}-candidates"
+  policyName: "{{ include "lease-coordinator.name" $ }}-helm-candidates"
   validationActions:
   - Deny
 {{- end }}

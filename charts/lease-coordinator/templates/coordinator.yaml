@@ -231,6 +231,8 @@ spec:
   matchConditions:
   - expression: request.operation == 'CREATE' || object.spec != oldObject.spec
     name: spec-set-or-changed
+  - expression: '!authorizer.group(''lease-coordinator.dev'').resource(''leasepolicies'').check(''adopt'').allowed()'
+    name: not-by-standing-adoption
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}

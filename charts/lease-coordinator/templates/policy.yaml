@@ -24,7 +24,7 @@ metadata:
   {{- with merge (dict) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: lease-coordinator-leases
+  name: "{{ include "lease-coordinator.name" $ }}-helm-leases"
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -104,9 +104,9 @@ metadata:
   {{- with merge (dict) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: lease-coordinator-leases
+  name: "{{ include "lease-coordinator.name" $ }}-helm-leases"
 spec:
-  policyName: lease-coordinator-leases
+  policyName: "{{ include "lease-coordinator.name" $ }}-helm-leases"
   validationActions:
   - Deny
 ---
@@ -116,7 +116,7 @@ metadata:
   {{- with merge (dict) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: lease-coordinator-pods
+  name: "{{ include "lease-coordinator.name" $ }}-helm-pods"
 spec:
   failurePolicy: Fail
   matchConditions:
@@ -201,9 +201,9 @@ metadata:
   {{- with merge (dict) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: lease-coordinator-pods
+  name: "{{ include "lease-coordinator.name" $ }}-helm-pods"
 spec:
-  policyName: lease-coordinator-pods
+  policyName: "{{ include "lease-coordinator.name" $ }}-helm-pods"
   validationActions:
   - Deny
 {{- end }}

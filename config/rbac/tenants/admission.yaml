@@ -35,6 +35,9 @@ spec:
   matchConditions:
   - name: spec-set-or-changed
     expression: request.operation == 'CREATE' || object.spec != oldObject.spec
+  # Standing adoption may write no Lease. The check is for the whole cluster, so no role in a namespace can pass it.
+  - name: not-by-standing-adoption
+    expression: "!authorizer.group('lease-coordinator.dev').resource('leasepolicies').check('adopt').allowed()"
   variables:
   # One expression can afford two checks, so a policy for several Leases needs the permission for all of the namespace.
   - name: lease

@@ -97,9 +97,16 @@ func writePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy *v
 		writtenPolicy, err = policies.Create(ctx, &unstructured.Unstructured{Object: content}, metav1.CreateOptions{DryRun: dryRun})
 	} else if err == nil {
 		// Test the generation rather than the resourceVersion, so that the coordinator's status updates cause no conflict.
-		patch, _ := json.Marshal([]map[string]any{
-			{"op": "test", "path": "/metadata/generation", "value": policy.Generation}, {"op": "replace", "path": "/spec", "value": content["spec"]},
-		})
+		operations := []map[string]any{
+			{"op": "test", "path": "/metadata/uid", "value": policy.UID}, {"op": "test", "path": "/metadata/generation", "value": policy.Generation},
+			{"op": "replace", "path": "/spec", "value": content["spec"]},
+		}
+		if policy.Labels[v1alpha1.StandingAdoptionLabel] != "" {
+			// The marks of standing adoption belong to the spec that they come with.
+			operations = append(operations, map[string]any{"op": "add", "path": "/metadata/labels", "value": policy.Labels},
+				map[string]any{"op": "add", "path": "/metadata/annotations", "value": policy.Annotations})
+		}
+		patch, _ := json.Marshal(operations)
 		writtenPolicy, err = policies.Patch(ctx, policy.Name, types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
 	}
 	if err != nil {

@@ -21,10 +21,12 @@ import (
 	"slices"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
@@ -57,6 +59,21 @@ func (o *Objects) View() *snapshot.View {
 		o.cachedView = o.Seen(o.Cluster)
 	}
 	return o.cachedView
+}
+
+// Replaced returns the objects with another cluster, such as an edited copy.
+func (o *Objects) Replaced(cluster *snapshot.Cluster) *Objects {
+	next := *o
+	next.Cluster, next.cachedView = cluster, nil
+	return &next
+}
+
+// IsHandled returns a function that reports whether an active coordinator handles a namespace.
+func (o *Objects) IsHandled() func(namespace string) bool {
+	locks := o.Locks(o.Now)
+	return func(namespace string) bool {
+		return slices.ContainsFunc(locks, func(lock *coordinationv1.Lease) bool { return config.MayHandle(lock, namespace) })
+	}
 }
 
 // Forget drops the cached view, so that the next call of View includes newly fetched objects.

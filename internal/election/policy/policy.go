@@ -41,6 +41,8 @@ type Policy struct {
 	Created    time.Time
 	// Invalid says why the policy has no effect; "" if it is valid.
 	Invalid string
+	// KeepsUnadopted is set if the policy is there to keep standing adoption off its lease.
+	KeepsUnadopted bool
 
 	Leases []strategy.Pattern
 	// Pods selects the Pods that compete for the leases. Its selector is empty if the policy adopts no lease.
@@ -84,6 +86,7 @@ func Parse(object *v1alpha1.LeasePolicy) *Policy {
 		p.Leases = append(p.Leases, pattern)
 	}
 	if spec.Pods == nil {
+		p.KeepsUnadopted = object.Labels[v1alpha1.StandingAdoptionLabel] == "true"
 		return p
 	}
 	selector, err := selectorText(&spec.Pods.Selector)

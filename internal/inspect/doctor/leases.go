@@ -35,7 +35,7 @@ func NewLeaseReader(api *clients.Set, namespace string) LeaseReader {
 
 // ReadAhead reads what does not depend on the elections.
 func (r LeaseReader) ReadAhead(ctx context.Context) {
-	fanout.All(func() { r.g.readPolicies(ctx) }, func() { r.g.readRoutes(ctx) }, func() { r.g.readEvents(ctx) })
+	fanout.All(func() { r.g.readPolicies(ctx) }, func() { r.g.readRoutes(ctx) }, func() { r.g.readEvents(ctx) }, func() { r.g.readAdopters(ctx) })
 }
 
 // Facts reads the rest, about the leases of one namespace or, with "", of all.

@@ -48,6 +48,7 @@ func (g *gatherer) readAll(ctx context.Context) {
 	servers := s.start(ctx, g.readServers)
 	s.start(ctx, g.readNativeUnlisted, servers)
 	s.start(ctx, g.readCRD)
+	s.start(ctx, g.readAdopters)
 	pods := s.start(ctx, g.readPods)
 	guards := s.start(ctx, g.readGuards)
 	s.start(ctx, g.readControlPlane, pods, guards)

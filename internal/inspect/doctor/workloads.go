@@ -24,6 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/workloads"
 	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 )
@@ -58,4 +59,10 @@ func (g *gatherer) readWorkloads(ctx context.Context, namespaces []string) {
 		read.Unknown, read.Forbidden = why(cmp.Or(read.Errs...)), apierrors.IsForbidden(cmp.Or(read.Errs...))
 		g.facts.Workloads[namespace] = read.Workloads
 	}
+}
+
+func (g *gatherer) readAdopters(ctx context.Context) {
+	var err error
+	g.facts.Adopters, err = snapshot.ListAdopters(ctx, g.api)
+	g.recordFailure(checks.PartAdopters, err)
 }

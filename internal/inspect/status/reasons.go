@@ -24,6 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/shell"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 )
 
 const plugin = "kubectl lease-coordinator "
@@ -51,6 +52,9 @@ func (s *Status) reasons(f Facts) []Reason {
 			add(v.State == leadership.Unknown, Unknown, found, next)
 			add(v.State == leadership.Moving && f.AwaitsLeaders, Unhealthy, found, next)
 		}
+	}
+	for _, a := range s.Adoption {
+		add(a.State == standing.Starting && f.AwaitsLeaders, Unhealthy, "standing adoption has not looked at the cluster yet", plugin+"doctor")
 	}
 	for _, finding := range f.Findings {
 		reason := Reason{Health: Unhealthy, Finding: finding.Outcome, Object: finding.Object, Found: finding.Found, Next: plugin + "doctor"}

@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 )
 
 // Status is the wire form. Programs read it, so a removal needs an upgrade step.
@@ -44,6 +45,8 @@ type Status struct {
 	PodsUnknown string `json:"podsUnknown,omitempty"`
 	API         API    `json:"api"`
 	Leases      Leases `json:"leases"`
+	// Adoption has an entry if standing adoption is on, and you may list Deployments.
+	Adoption []Adoption `json:"adoption,omitempty"`
 	// Drains has one entry for each drained node.
 	Drains []Drain `json:"drains"`
 	// Requests are the hand-offs that have not been carried out yet.
@@ -129,6 +132,28 @@ type Leases struct {
 	Unhandled []string `json:"unhandledNamespaces,omitempty"`
 }
 
+// Adoption is an installation of standing adoption.
+type Adoption struct {
+	// Deployment is "namespace/name".
+	Deployment string         `json:"deployment"`
+	State      standing.State `json:"state"`
+	// It last looked at the cluster after LookedAfter if it is working, and otherwise before LookedBefore, or never.
+	LookedAfter  time.Time `json:"lookedAfter,omitzero"`
+	LookedBefore time.Time `json:"lookedBefore,omitzero"`
+	// Skipped counts the Leases that still use plain election.
+	Skipped int `json:"skipped"`
+}
+
+func adoptionOf(i standing.Installation, f Facts) Adoption {
+	a := Adoption{Deployment: i.Key.String(), State: i.StateAt(f.Now), Skipped: f.PlainLeases}
+	if a.State == standing.Working {
+		a.LookedAfter = f.Now.Add(-standing.ReportedWithin).UTC().Truncate(time.Second)
+	} else {
+		a.LookedBefore = i.Since.UTC()
+	}
+	return a
+}
+
 // Drain is the drain of a node, on all leases that have it.
 type Drain struct {
 	Node string `json:"node"`
@@ -159,6 +184,9 @@ type Facts struct {
 	// AwaitsLeaders is set if the user waits, so that an election which has not ended counts against the result.
 	AwaitsLeaders bool
 	Unhandled     []string
+	// PlainLeases is counted only if there are Adopters.
+	Adopters    []standing.Installation
+	PlainLeases int
 }
 
 // Of sums the facts up.
@@ -180,6 +208,9 @@ func Of(f Facts) *Status {
 	}
 	for _, x := range f.Leases {
 		s.count(x)
+	}
+	for _, adopter := range f.Adopters {
+		s.Adoption = append(s.Adoption, adoptionOf(adopter, f))
 	}
 	if s.Health, s.Reasons = Healthy, s.reasons(f); len(s.Reasons) > 0 {
 		s.Health = s.Reasons[0].Health

@@ -22,6 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -48,6 +49,9 @@ func (s *Status) Rows(most int) (rows [][]string) {
 	add("API", s.API.text())
 	add("Leases", s.Leases.text())
 	add("Strategies", protocol.Counted(s.Leases.Strategies)...)
+	for _, a := range s.Adoption {
+		add("Adoption", a.text())
+	}
 	add("No leader", s.Leases.Leaderless...)
 	add("Paused", s.Leases.Paused...)
 	for _, d := range s.Drains {
@@ -91,6 +95,22 @@ func (s *Status) coordinatorTexts() (texts []string) {
 		texts = append(texts, fmt.Sprintf("%s is active, version %s", cmp.Or(strategy.HostOf(name), name), cmp.Or(c.Version, "unknown")))
 	}
 	return texts
+}
+
+func (a Adoption) text() string {
+	looked := fmt.Sprintf("last looked less than %.0f min ago", standing.ReportedWithin.Minutes())
+	switch a.State {
+	case standing.Starting:
+		looked = "starting"
+	case standing.Failing:
+		looked = "has not looked since " + protocol.Timestamp(a.LookedBefore)
+	case standing.Working:
+	}
+	text := fmt.Sprintf("standing adoption is on, %s; %s skipped", looked, protocol.Plural(a.Skipped, "Lease"))
+	if a.Skipped > 0 {
+		text += " ('adopt --all -A --dry-run' says why)"
+	}
+	return text
 }
 
 func (m *Mode) text() string {

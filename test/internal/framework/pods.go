@@ -142,9 +142,14 @@ func (c *Cluster) ReportExited(ctx context.Context, pod *corev1.Pod) error {
 	return c.Report(ctx, pod, func(model *kubelet.Pod, now time.Time) { model.Exit(pod.Spec.Containers[0].Name, kubelet.Killed, now) })
 }
 
+// BuildManager builds test/programs/manager, a controller with plain election.
+func BuildManager(ctx context.Context) (string, error) {
+	return build(ctx, "test/programs/manager", false)
+}
+
 // StartManager runs test/programs/manager under a host name. It competes for the lease "l".
 func (n *Node) StartManager(ctx context.Context, namespace, host string, retry time.Duration) (*Candidate, error) {
-	binary, err := build(ctx, "test/programs/manager", false)
+	binary, err := BuildManager(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -66,7 +66,7 @@ var (
 
 var adoptionChecks = []Check{
 	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
-	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover}, needs: electionsAnd(PartWorkloads), run: checkLeasePolicies},
+	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect? If standing adoption is on, does it work?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, adopterFailing}, needs: electionsAnd(PartWorkloads, PartAdopters), run: checkLeasePolicies},
 }
 
 func checkAdoptions(exam *examination, f *findings) {

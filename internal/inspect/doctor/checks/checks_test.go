@@ -38,6 +38,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -453,6 +454,10 @@ func TestOutcomes(t *testing.T) {
 		{name: "a restored slice", change: routed(func(r *Routes) { r.Slices[0].ResourceVersion = "9" }), want: []string{"route-foreign-token"}},
 		{name: "another protocol", change: routed(func(r *Routes) { r.Services[0].Spec.Ports[0].Protocol = corev1.ProtocolUDP }), want: []string{"route-port-mismatch"}},
 		{name: "a stray label", change: routed(func(r *Routes) { r.Pods[1].Labels = r.Pods[0].Labels }), want: []string{"route-stray-label"}, says: "role=leader, but web-1 leads"},
+		{name: "an adopter that does not become ready", change: func(f *Facts) {
+			f.Adopters = []standing.Installation{{Since: f.Now.Add(-time.Hour)}}
+		}, want: []string{"standing-adoption-failing"}, says: "has not worked since"},
+		{name: "an adopter that starts", change: func(f *Facts) { f.Adopters = []standing.Installation{{Since: f.Now}} }},
 		{name: "a policy without a binding", change: func(f *Facts) { f.Policies.Bound = nil }, want: []string{"policy-unbound"}, says: "lease-coordinator-candidates"},
 
 		{name: "a permission is missing", change: func(f *Facts) { f.Rights.Reviews[0].Allowed = false }, want: []string{"rights-missing"}, says: "may not patch leases.coordination.k8s.io in all namespaces"},

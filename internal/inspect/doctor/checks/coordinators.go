@@ -108,7 +108,7 @@ var (
 		ID: "policy-unbound", Severity: Warning,
 		When:   "An admission policy of this project is installed, but no binding enforces it.",
 		Impact: "The policy has no effect.",
-		Remedy: "Run `helm upgrade` with the Helm value `admissionPolicy.enabled=true`, which also creates the bindings.",
+		Remedy: "Run `helm upgrade` with the Helm value `admissionPolicy.enabled=true` (with Helm 4, add `--server-side=true --force-conflicts`), which also creates the bindings. If you applied the policy yourself, apply its binding.",
 	}
 )
 

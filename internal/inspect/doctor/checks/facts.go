@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -88,6 +89,8 @@ type Facts struct {
 	Events        Events
 	LeasePolicies LeasePolicies
 	Histories     Histories
+	// Adopters are the installations of standing adoption that the user may see.
+	Adopters []standing.Installation
 	// Workloads has those of NamespacesInDoubt, by namespace.
 	Workloads map[string]*leadership.Workloads
 	// Unread lists the reads that failed for another reason than a missing permission.

@@ -23,6 +23,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/standing"
 )
 
 // maxStatusDelay is how long a coordinator may take to write the status of a new LeasePolicy. The coordinator may have to list Pods first.
@@ -41,6 +43,12 @@ var (
 		Impact: "If the name is misspelt, the policy never applies to the lease that was meant.",
 		Remedy: "Compare spec.leases with the output of `kubectl -n NAMESPACE get leases`. If the names are right, start the controller. If it holds no election any more, remove that name from the policy. If it is the only name, run `kubectl -n NAMESPACE delete leasepolicy NAME`, since `unadopt` needs the Lease.",
 	}
+	adopterFailing = &Outcome{
+		ID: "standing-adoption-failing", Severity: Error,
+		When:   "Standing adoption is on, but its Pod has not been ready for a minute. It is ready while its looks at the cluster succeed.",
+		Impact: "New controllers are not adopted, and outdated LeasePolicies stay. Leases that are adopted already are not affected.",
+		Remedy: "Read the cause: `kubectl -n NAMESPACE logs deployment/NAME`. If it has no Pod, describe that Deployment.",
+	}
 	policyWithoutStatus = &Outcome{
 		ID: "lease-policy-not-seen", Severity: Warning,
 		When:   "No coordinator has updated a LeasePolicy's status since the policy was last changed.",
@@ -51,6 +59,11 @@ var (
 
 // checkLeasePolicies reports the Ready condition that the coordinator wrote to each LeasePolicy, so that doctor and kubectl never disagree.
 func checkLeasePolicies(exam *examination, f *findings) {
+	for _, adopter := range exam.Adopters {
+		if adopter.StateAt(exam.Now) == standing.Failing {
+			f.add(adopterFailing, object{"Deployment", adopter.Key.Namespace, adopter.Key.Name}, "standing adoption has not worked since "+protocol.Timestamp(adopter.Since))
+		}
+	}
 	if exam.LeasePolicies.Unknown != "" {
 		f.unchecked(cluster, exam.LeasePolicies.Unknown)
 		return

@@ -27,13 +27,13 @@ var (
 		ID: "rights-missing", Severity: Error,
 		When:   "The coordinator lacks a permission that it needs. doctor prints one row for each missing permission.",
 		Impact: "The coordinator keeps doing the work that does not need this permission. Its endpoint /readyz/coordinating reports the problem.",
-		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart, or apply its install.yaml. For static Pods, apply the roles as in " + manual + "tasks/feature-gates.md. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
+		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart (with Helm 4, add `--server-side=true --force-conflicts`), or apply its install.yaml. For static Pods, apply the roles as in " + manual + "tasks/feature-gates.md. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
 	}
 	rightsSpare = &Outcome{
 		ID: "rights-spare", Severity: Note,
 		When:   "The coordinator lacks a permission for a LeaseCandidate API that this cluster does not serve.",
 		Impact: "None, until the cluster starts to serve that API.",
-		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart, or apply its install.yaml.",
+		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart (with Helm 4, add `--server-side=true --force-conflicts`), or apply its install.yaml.",
 	}
 	ownRights = &Outcome{
 		ID: "your-rights-missing", Severity: Note,

@@ -50,6 +50,7 @@ const (
 	// PartSurroundings is the Pods and Nodes behind Facts.View.
 	PartSurroundings
 	PartWorkloads
+	PartAdopters
 )
 
 // Unread is a read that failed for another reason than a missing permission, usually because time ran out.

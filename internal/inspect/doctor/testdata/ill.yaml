@@ -115,8 +115,9 @@ findings:
     Its endpoint /readyz/coordinating reports the problem.
   object: ""
   outcome: rights-missing
-  remedy: 'Restore the roles of this release: run `helm upgrade` with its chart, or
-    apply its install.yaml. For static Pods, apply the roles as in https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/feature-gates.md.
+  remedy: 'Restore the roles of this release: run `helm upgrade` with its chart (with
+    Helm 4, add `--server-side=true --force-conflicts`), or apply its install.yaml.
+    For static Pods, apply the roles as in https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/feature-gates.md.
     If you maintain your own roles, add the permission to them. No restart is needed.
     If the coordinator runs as another user than the one that doctor names, pass that
     user to doctor with `--coordinator-user`.'

@@ -36,9 +36,9 @@ jobs:
       contents: write
       packages: write
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@v7
       with: {fetch-depth: 0, persist-credentials: false}
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       # The newest patch release has the fixes of known vulnerabilities.
       with: {go-version: '1.27', check-latest: true}
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"

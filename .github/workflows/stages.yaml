@@ -33,7 +33,7 @@ jobs:
     outputs:
       stages: ${{ steps.list.outputs.stages }}
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@v7
       with: {persist-credentials: false}
     - id: list
       shell: bash
@@ -59,12 +59,12 @@ jobs:
       DOCKERD: '0'
       LEASE_COORDINATOR_SOURCES: conda,download,compile
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@v7
       with: {fetch-depth: 0, persist-credentials: false}
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       # The newest patch release has the fixes of known vulnerabilities.
       with: {go-version: '1.27', check-latest: true}
-    - uses: actions/setup-node@v6
+    - uses: actions/setup-node@v7
       with: {node-version: 26}
     # kind's authors publish an image of only some patch releases. kind builds any other from the official binaries.
     - if: startsWith(matrix.stage, 'kind-runbook')
@@ -83,7 +83,7 @@ jobs:
         trap 'sudo chown -R "$USER" "$build" "$modules"' EXIT
         sudo --preserve-env=SEED,LEASE_COORDINATOR_SOURCES env "PATH=$PATH" "GOCACHE=$build" "GOMODCACHE=$modules" .ci/run "$STAGE"
     - if: failure()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: artifacts-${{ matrix.stage }}
         path: artifacts

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
@@ -53,6 +54,11 @@ func TestUninstallRefuses(t *testing.T) {
 
 	ends("--yes", 3, "would be left without a coordinator", "applied", "mine")
 	a.must(a.cluster.Client().Delete(a.ctx, gated))
+	lockless := framework.NewPod(a.ns, "coordinator", "1.0.0")
+	lockless.Labels = map[string]string{snapshot.NameLabel: snapshot.CoordinatorName}
+	a.must(a.cluster.ReportStarted(a.ctx, lockless))
+	ends("--dry-run", 3, "still runs", "applied", "mine")
+	a.must(a.cluster.Client().Delete(a.ctx, lockless))
 	ends("--dry-run", 3, "delete LeasePolicy "+a.ns+"/mine", "applied", "mine")
 	ends("--yes", 3, "Helm release orders", "applied")
 	a.must(a.cluster.Client().Delete(a.ctx, applied))

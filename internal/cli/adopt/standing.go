@@ -23,6 +23,7 @@ import (
 	"net"
 	"net/http"
 	"runtime/debug"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -167,21 +168,31 @@ func (s *standingAdopter) pass(ctx context.Context) error {
 			s.workloads[stored.UID] = stored.Workload
 		}
 	}
+	for _, change := range standing.Decide(found.Facts) {
+		switch err := s.write(ctx, objects.API, change); {
+		case err == nil:
+			progress()
+		case isRefusedByAdmission(err):
+			found.skipped[client.ObjectKeyFromObject(change.Policy)] = err.Error()
+		default:
+			found.errs = append(found.errs, err)
+		}
+	}
 	for key, why := range found.skipped {
 		if s.skipped[key] != why {
 			s.log.Info("Lease skipped", "lease", key.String(), "why", why)
 		}
 	}
 	s.skipped = found.skipped
-	for _, change := range standing.Decide(found.Facts) {
-		if err := s.write(ctx, objects.API, change); err != nil {
-			found.errs = append(found.errs, err)
-		} else {
-			progress()
-		}
-	}
 	const mostErrors = 5
 	return errors.Join(found.errs[:min(len(found.errs), mostErrors)]...)
+}
+
+// isRefusedByAdmission reports whether a quota, an admission policy or a webhook has refused a write. That is the choice of whoever owns the
+// namespace, while a permission that the adopter lacks is its own failure. Only the authorizer's wording tells those two 403s apart.
+func isRefusedByAdmission(err error) bool {
+	lacksPermission := strings.Contains(err.Error(), `resource "leasepolicies" in API group`)
+	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) && !lacksPermission
 }
 
 // write makes a change, unless the policy is no longer as it was read. The next look then decides again.

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -49,14 +50,16 @@ func withTombstones(objects *cmdbase.Objects, changed []*v1alpha1.LeasePolicy, l
 		others[client.ObjectKeyFromObject(p)] = p
 	}
 	for _, lease := range leases {
+		if slices.ContainsFunc(slices.Collect(objects.PolicyIndex().Matching(lease)), func(p *policy.Policy) bool { return p.KeepsUnadopted }) {
+			continue
+		}
 		tombstone := &v1alpha1.LeasePolicy{Namespace: lease.Namespace, Name: lease.Name}
 		switch namesake := others[lease]; {
 		case namesake != nil && len(namesake.Spec.Leases) == 0:
 			tombstone.ObjectMeta = *namesake.ObjectMeta.DeepCopy()
 			delete(others, lease)
 		case objects.Policy(lease) != nil:
-			// Standing adoption cannot take that name either.
-			continue
+			tombstone.Name += ".unadopted"
 		}
 		tombstone.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
 		metav1.SetMetaDataLabel(&tombstone.ObjectMeta, v1alpha1.StandingAdoptionLabel, "true")

@@ -21,11 +21,15 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/shell"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -52,8 +56,13 @@ func awaitSafety(ctx context.Context, o *cmdbase.Operation) (*cmdbase.Objects, e
 		if objects.Only != "" || objects.MissesKinds() {
 			return nil, cmdbase.Refused("uninstall needs to list the Leases, LeaseCandidates and LeasePolicies of all namespaces")
 		}
+		limited, cancel := objects.WithAnswerTimeout(ctx)
+		pods, err := snapshot.ListCoordinatorPods(limited, objects.API.Core, metav1.NamespaceAll)
+		if cancel(); err != nil {
+			return nil, cmdbase.Failed(err)
+		}
 		waited := time.Since(began)
-		mayPass, refusal := judge(objects, waited)
+		mayPass, refusal := judge(objects, pods, waited)
 		if refusal == nil || !mayPass || o.DryRun != "none" || waited >= o.Timeout {
 			return objects, refusal
 		}
@@ -67,12 +76,17 @@ func awaitSafety(ctx context.Context, o *cmdbase.Operation) (*cmdbase.Objects, e
 }
 
 // judge returns the refusal, if there is one, and whether its cause may still go away by itself.
-func judge(objects *cmdbase.Objects, waited time.Duration) (mayPass bool, refusal error) {
+func judge(objects *cmdbase.Objects, coordinators []*corev1.Pod, waited time.Duration) (mayPass bool, refusal error) {
 	if locks := objects.Locks(objects.Now); len(locks) > 0 {
 		lock := locks[0]
 		renewedAfter := waited - objects.Now.Sub(lock.Spec.RenewTime.Time)
 		return renewedAfter < terminationTime, cmdbase.Refused("coordinator %s is active: it holds Lease %s/%s. Run 'helm uninstall' first, or remove its static Pods",
 			protocol.HolderOf(lock), lock.Namespace, lock.Name)
+	}
+	// A coordinator with --leader-elect=false holds no lock.
+	if i := slices.IndexFunc(coordinators, podinfo.ReportedRunning); i >= 0 {
+		return waited < 2*terminationTime, cmdbase.Refused("coordinator %s/%s still runs. Run 'helm uninstall' first, or remove its static Pods",
+			coordinators[i].Namespace, coordinators[i].Name)
 	}
 	var inTreeLock protocol.Lease
 	for _, l := range objects.Leases(v1alpha1.InTreeLockNamespace) {

@@ -251,7 +251,9 @@ func parsePolicy(object *unstructured.Unstructured) *cachedPolicy {
 		return runtime.DefaultUnstructuredConverter.FromUnstructured(content, target)
 	}
 	typed := &v1alpha1.LeasePolicy{
-		Namespace: object.GetNamespace(), Name: object.GetName(), Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp()}
+		Namespace: object.GetNamespace(), Name: object.GetName(), Labels: object.GetLabels(),
+		Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp(),
+	}
 	specErr := decode("spec", &typed.Spec)
 	cached := &cachedPolicy{policy: policy.Parse(typed), uid: object.GetUID(), resourceVersion: object.GetResourceVersion()}
 	if specErr != nil {

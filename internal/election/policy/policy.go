@@ -146,9 +146,11 @@ func NewIndex(policies []*Policy) *Index {
 			}
 		}
 	}
-	// The older policy wins a tie, so that a new policy does not take over a lease by accident.
+	// The older policy wins a tie, so that a new policy does not take over a lease by accident. What unadopt has left wins none.
+	yields := map[bool]int{true: 1}
 	slices.SortFunc(entries, func(a, b policyEntry) int {
-		return cmp.Or(b.pattern.CompareSpecificity(a.pattern), a.policy.Created.Compare(b.policy.Created), cmp.Compare(a.policy.Key.Name, b.policy.Key.Name))
+		return cmp.Or(b.pattern.CompareSpecificity(a.pattern), yields[a.policy.KeepsUnadopted]-yields[b.policy.KeepsUnadopted],
+			a.policy.Created.Compare(b.policy.Created), cmp.Compare(a.policy.Key.Name, b.policy.Key.Name))
 	})
 	index := &Index{policies: policies, byName: map[types.NamespacedName][]policyEntry{}, byNamespace: map[string][]policyEntry{}}
 	for _, entry := range entries {

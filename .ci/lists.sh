@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # The two lists of checks, for .ci/run and the GitHub workflows. Each line has a list, the name of a stage, and its arguments for make.
-# A stage needs no other stage. CONTRIBUTING.md says what belongs in which list.
+# A stage needs no other stage. docs/contributing/testing.md says what belongs in which list.
 
 # The newest release of Kubernetes that is prebuilt everywhere, and the release of go.mod.
 prebuilt=1.34 newest=1.37

@@ -135,8 +135,9 @@ func (s source) kind(typeName string) string {
 	return kinds[typeName]
 }
 
-// sentences returns a comment whose first word is a name, with that name as code.
+// sentences returns a comment whose first word is a name, for a table whose row has that name already.
 func sentences(text string) string {
-	name, rest, _ := strings.Cut(text, " ")
-	return code(name) + " " + prose(rest)
+	_, rest, _ := strings.Cut(text, " ")
+	rest = prose(strings.TrimPrefix(strings.TrimPrefix(rest, "is "), "are "))
+	return strings.ToUpper(rest[:1]) + rest[1:]
 }

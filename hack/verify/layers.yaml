@@ -232,7 +232,7 @@ linters:
         hack-docs:
           <<: *layer
           files: ["!$test", "${base-path}/hack/docs/**"]
-          allow: [*api, github.com/lease-coordinator/coordinator/test/support/catalogue, &compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, *election, *inspect, *telemetry]
+          allow: [*api, github.com/lease-coordinator/coordinator/test/support/catalogue, &compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *election, *inspect, *telemetry]
         hack-verify:
           <<: *layer
           files: ["!$test", "${base-path}/hack/verify/**"]

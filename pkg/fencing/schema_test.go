@@ -339,6 +339,17 @@ func (n *namespace) codeIn(page, beginning string) string {
 	return string(code[1])
 }
 
+// The file is for programs in other languages.
+func TestFileIsPostgreSQLSchema(t *testing.T) {
+	file, err := os.ReadFile("postgresql.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, statement, _ := strings.Cut(string(file), "\n\n"); strings.TrimSpace(statement) != strings.TrimSpace(PostgreSQLSchema) {
+		t.Error("postgresql.sql differs from PostgreSQLSchema")
+	}
+}
+
 func TestRestoredRowsStillFence(t *testing.T) {
 	server := postgresql.ForTest(t)
 	for name, install := range map[string]func(*namespace){
@@ -348,7 +359,7 @@ func TestRestoredRowsStillFence(t *testing.T) {
 			n.must(err)
 			n.exec(n.db, string(released))
 			n.exec(n.db, PostgreSQLSchema)
-			n.exec(n.db, n.codeIn("tasks/fencing.md", "CREATE OR REPLACE TRIGGER"))
+			n.exec(n.db, n.codeIn("../CHANGELOG.md", "CREATE OR REPLACE TRIGGER"))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

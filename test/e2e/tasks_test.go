@@ -132,9 +132,9 @@ func TestTasks(t *testing.T) {
 		owner := postgresql.ForTest(r).Connection()
 		r.env = append(r.env, "OWNER="+owner, "DATABASE="+owner+" user=leader")
 		prerequisite.Program(r, "psql")
-		schema, err := r.page.Block("## Databases", "sql")
+		schema, err := os.ReadFile("../../pkg/fencing/postgresql.sql")
 		a.must(err)
-		r.runs(`psql --set=ON_ERROR_STOP=1 "$OWNER" --file=` + r.has("schema.sql", schema+`
+		r.runs(`psql --set=ON_ERROR_STOP=1 "$OWNER" --file=` + r.has("schema.sql", string(schema)+`
 			CREATE TABLE report AS SELECT 'nothing' AS text;
 			REVOKE CREATE ON SCHEMA public FROM PUBLIC;
 			CREATE ROLE leader LOGIN;

@@ -142,7 +142,7 @@ func Controllers() []Controller {
 		certManager(),
 		{
 			Name: "Cilium's L2 announcements", Version: "1.20.0", Repository: "cilium/cilium", Namespace: metav1.NamespaceSystem,
-			Evidence: "Read, with an earlier source",
+			Evidence: "Read; the election is that of an older version",
 			Workloads: []Workload{{
 				Kind: DaemonSet, Name: "cilium", Selector: "k8s-app=cilium", HostNetwork: true, Upgrade: Recreate,
 				Containers: only("cilium-agent", "cilium:v1.20.0"),
@@ -152,7 +152,7 @@ func Controllers() []Controller {
 		},
 		{
 			Name: "Cilium's operator", Version: "1.20.0", Repository: "cilium/cilium", Namespace: metav1.NamespaceSystem,
-			Evidence: "Read, with an earlier source",
+			Evidence: "Read; the election is that of an older version",
 			Workloads: []Workload{{
 				Name: "cilium-operator", Selector: "io.cilium/app=operator,name=cilium-operator", HostNetwork: true,
 				Containers: only("cilium-operator", "operator-generic:v1.20.0"),
@@ -437,7 +437,7 @@ func fleet() Controller {
 	const namespace, binary, image = "cattle-fleet-system", "fleetcontroller", "fleet:v0.16.1"
 	c := Controller{
 		Name: "Fleet, with a shard", Version: "0.16.1", Repository: "rancher/fleet", Namespace: namespace,
-		Evidence: "Read, with an earlier library for its locks",
+		Evidence: "Read; the locks are those of an older version",
 		Catch: "A shard, here `a`, has Leases of its own but the same selectors, so the commands add a label. " +
 			"`fleet-controller` has three containers, so only its rollout is faster.",
 	}

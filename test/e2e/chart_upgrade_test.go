@@ -68,7 +68,7 @@ func TestChartUpgrades(t *testing.T) {
 
 			for _, more := range []string{"", "pods.enabled=true,podDisruptionBudget.enabled=false,serviceAccount.annotations.a=b"} {
 				h.do("upgrade", committedChart, "--reuse-values", "--set="+more)
-				want := h.objects(h.do("template", committedChart, values, "--set="+kept, "--set="+more))
+				want := h.objects(h.do("template", committedChart, "--skip-tests", values, "--set="+kept, "--set="+more))
 				got := h.objects(h.run(h.program, "get", "manifest", "lease-coordinator", helmNamespace))
 				if !reflect.DeepEqual(got, want) {
 					t.Errorf("after an upgrade with %q (-want +got):\n%s", more, diff.Diff(want, got))

@@ -128,6 +128,8 @@ func coordinationVerdict(p *policy.Policy, explanation *election.Explanation, in
 	unknownMessage := unknownStrategyMessage(p, in.Settings)
 	overriddenMessage := overrideMessage(p, explanation.Resolved)
 	switch {
+	case p.KeepsUnadopted && (overriddenMessage != "" || unknownMessage == "" && !hasRegisteredCandidates && !adoptsPods):
+		return idleVerdict(v1alpha1.PolicyNoCandidates, "The policy only keeps standing adoption off the lease. To end that, delete the policy.")
 	case unknownMessage != "":
 		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, unknownMessage)
 	case isNeverCoordinated(explanation):
@@ -137,8 +139,6 @@ func coordinationVerdict(p *policy.Policy, explanation *election.Explanation, in
 	case adoptsPods && !in.WatchesPods:
 		return brokenVerdict(v1alpha1.PolicyPodsNotWatched,
 			"The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true.")
-	case p.KeepsUnadopted && !hasRegisteredCandidates && !adoptsPods:
-		return idleVerdict(v1alpha1.PolicyNoCandidates, "The policy keeps standing adoption off the lease. To end that, adopt the lease, or delete the policy.")
 	case explanation.Lease == nil:
 		return idleVerdict(v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created.")
 	case adoptsPods:

@@ -70,7 +70,7 @@ linters:
           files:
           - "!$test"
           - "!${base-path}/{api,cmd,examples,hack,pkg/candidate,test}/**"
-          - "!${base-path}/internal/{agent,candidacy,cli,config,controller,coordinator,election,inspect,kube,podcandidate,podinfo,protocol,strategy,telemetry}/**"
+          - "!${base-path}/internal/{agent,candidacy,cli,config,controller,coordinator,election,inspect,kube,podcandidate,podinfo,protocol,standing,strategy,telemetry}/**"
         api:
           <<: *layer
           files: ["!$test", "${base-path}/api/**"]

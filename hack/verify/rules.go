@@ -91,6 +91,7 @@ var purePackages = []string{
 	"internal/podcandidate",
 	"internal/podinfo",
 	"internal/protocol",
+	"internal/standing",
 	"internal/strategy",
 }
 

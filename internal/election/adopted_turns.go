@@ -67,7 +67,9 @@ func (o *Observations) turnsHaveBegun(now time.Time) bool {
 
 // amended returns the reservation once the turns have begun. They may then admit more Pods, but lose only a drained one.
 func (a adopted) amended(stored, wanted protocol.Reservation, pods []turns.Pod) protocol.Reservation {
-	losesTurn := func(c Verdict) bool { return !c.Drained() && admits(stored, c.Candidate) && !admits(wanted, c.Candidate) }
+	losesTurn := func(c Verdict) bool {
+		return !c.Drained() && admits(stored, c.Candidate) && !admits(wanted, c.Candidate)
+	}
 	if slices.ContainsFunc(a.ranking.best(), losesTurn) || wanted.Successors == stored.Successors {
 		return stored
 	}

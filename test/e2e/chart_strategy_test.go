@@ -64,7 +64,7 @@ func TestChartAppliesTheStrategyToGatedLeases(t *testing.T) {
 	expectTerms := func(want int) {
 		t.Helper()
 		// A needless hand-off would begin within an election and a retry period.
-		time.Sleep(10 * time.Second)
+		a.observe(10 * time.Second)
 		if terms := a.rec.Timeline().Leaders(a.lease); len(terms) != want {
 			t.Errorf("the terms are %v, want %d", terms, want)
 		}

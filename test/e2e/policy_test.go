@@ -101,9 +101,10 @@ func installPolicyFor(t testing.TB, ctx context.Context, node *framework.Node, k
 	}
 }
 
-// refusedBy reports whether the error is that policy's "no".
+// refusedBy reports whether the error is the "no" of that policy, or of the chart's copy of it.
 func refusedBy(err error, policy string) bool {
-	return err != nil && strings.Contains(err.Error(), fmt.Sprintf("ValidatingAdmissionPolicy '%s' with binding '%s' denied request", policy, policy))
+	said := strings.ReplaceAll(fmt.Sprint(err), "'lease-coordinator-helm-", "'lease-coordinator-")
+	return strings.Contains(said, fmt.Sprintf("ValidatingAdmissionPolicy '%s' with binding '%s' denied request", policy, policy))
 }
 
 // userOf returns a client that is that user to the API server.

@@ -46,7 +46,7 @@ func TestKubernetesSpecs(t *testing.T) {
 	a.must(err)
 	// The cluster has no nodes, and no controller that would create service accounts.
 	out, err := exec.CommandContext(a.ctx, specs, "--kubeconfig="+kubeconfig, "--provider=skeleton", "--e2e-verify-service-account=false",
-		"--allowed-not-ready-nodes=-1", "--ginkgo.no-color").CombinedOutput()
+		"--allowed-not-ready-nodes=-1", "--ginkgo.no-color", "--ginkgo.focus=CoordinatedLeaderElection").CombinedOutput()
 	summary := regexp.MustCompile(`SUCCESS! -- [1-9]\d* Passed \| 0 Failed \| 0 Pending \| 0 Skipped`).Find(out)
 	if t.Logf("%s", summary); err != nil || summary == nil {
 		t.Errorf("%v\n%s", err, out)

@@ -80,7 +80,8 @@ func (in input) pod(name string) Pod {
 	return p
 }
 
-// everyInput yields a former leader with up to three standbys, after it has left by itself, or was stopped for each Pod that could justify that.
+// everyInput yields a former leader with up to three standbys, after it has left by itself, or was stopped for a Pod that is gone, or
+// for the best Pod that could justify that.
 func everyInput(t *testing.T, yield func(input)) {
 	standbyKinds := kinds(Available, SeemsDown, ContainerDown, OnProbation, Blamed, Barred)
 	formerKinds := append(kinds(Absent, MayReturnNewer), kind{"1.35.0", "drain", Absent}, kind{"1.35.0", "drain with skew", Absent}, kind{"1.35.0", "", Barred})
@@ -96,11 +97,11 @@ func everyInput(t *testing.T, yield func(input)) {
 		ranked.Pods = slices.SortedStableFunc(slices.Values(in.Pods), func(a, b Pod) int { return a.Compare(b.Merit) })
 		yield(ranked)
 		former := in.pod("former")
+		ranked.Former, ranked.Intended = former.Name, "deleted"
+		yield(ranked)
 		for _, rival := range ranked.Pods {
 			if rival.Availability <= SeemsDown && (former.Availability == Barred || rival.Compare(former.Merit) < 0) {
-				ranked.Former, ranked.rival, ranked.Intended = former.Name, rival.Name, rival.Name
-				yield(ranked)
-				ranked.rival, ranked.Intended = "", "deleted"
+				ranked.rival, ranked.Intended = rival.Name, rival.Name
 				yield(ranked)
 				break
 			}

@@ -256,6 +256,9 @@ func CandidateAnnotations() []string {
 // PodAnnotations returns the names of the annotations that have a meaning on a Pod only.
 func PodAnnotations() []string { return []string{ContainerAnnotation} }
 
+// PolicyAnnotations returns the names of the annotations on a LeasePolicy.
+func PolicyAnnotations() []string { return []string{AdoptedGenerationAnnotation} }
+
 // EventAnnotations returns the names of the annotations on an Event.
 func EventAnnotations() []string {
 	return []string{EventReasonAnnotation, EventHolderAnnotation, EventCandidateAnnotation, EventCertificateExpiryAnnotation}

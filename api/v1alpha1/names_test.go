@@ -43,7 +43,7 @@ func TestAnnotationsAreListed(t *testing.T) {
 		declared = append(declared, Group+suffix)
 		return true
 	})
-	listed := slices.Concat(LeaseAnnotations(), CandidateAnnotations(), PodAnnotations(), EventAnnotations())
+	listed := slices.Concat(LeaseAnnotations(), CandidateAnnotations(), PodAnnotations(), PolicyAnnotations(), EventAnnotations())
 	slices.Sort(declared)
 	slices.Sort(listed)
 	if len(declared) == 0 || !slices.Equal(declared, listed) {

@@ -40,3 +40,9 @@
 - changelog: "`drain` exits with 3 if a policy's selector misses a leader on the node."
   differences:
   - 'story/\S+ later admin drain: (exit code: 0 -> 3|names \[\S+-lock\]: present -> absent)'
+- changelog: "list the Deployments of standing adoption"
+  differences:
+  - '\S+ (later |adoption |diverged )?(admin|tenant) (doctor|adopt( --all)?|unadopt (WORKLOAD|NEIGHBOUR)): more requests for deployments: .*'
+- changelog: "`explain` says `AwaitingAcquisition` instead of `Reserved`"
+  differences:
+  - 'adopted/released-in-upgrade/\S+ (admin|tenant) explain( -f)?: \[\S+\]\.(action: Steer -> None|reason: Reserved -> AwaitingAcquisition|revisitAt: null -> \S+)'

@@ -59,7 +59,7 @@ func TestRecipeRefusesAForeignGoMod(t *testing.T) {
 func TestHashFollowsWhatIsBuilt(t *testing.T) {
 	base := testRecipe(t)
 	for name, change := range map[string]func(*recipe) (gosum string){
-		"version":    func(r *recipe) string { r.kubernetes = "v1.37.3"; return "" },
+		"version":    func(r *recipe) string { r.kubernetes = "v1.37.99"; return "" },
 		"go version": func(r *recipe) string { r.goVersion = "go1.27.5"; return "" },
 		"platform":   func(r *recipe) string { r.platform = "darwin-arm64"; return "" },
 		"set":        func(r *recipe) string { r.set = nodePrograms; return "" },

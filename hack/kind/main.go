@@ -14,9 +14,9 @@
 
 // Command kind makes Kubernetes clusters of containers, with kind.
 //
-//	go run -C hack/kind . up [-name NAME] [-nodes 1|3] [-version v1.37.3] [-patches FOLDER]    # prints where it is, as JSON
+//	go run -C hack/kind . up [-name NAME] [-nodes 1|3] [-version v1.37.4] [-patches FOLDER]    # prints where it is, as JSON
 //	go run -C hack/kind . load [-name NAME] ARCHIVE...                       # puts images on the nodes
-//	go run -C hack/kind . stage [-name NAME] -version v1.37.3                # puts on the nodes what an upgrade needs
+//	go run -C hack/kind . stage [-name NAME] -version v1.37.4                # puts on the nodes what an upgrade needs
 //	go run -C hack/kind . down [-name NAME]
 //	go run -C hack/kind . prepare                                            # installs what DOCKERD=1 needs
 //

@@ -38,7 +38,7 @@ import (
 
 const (
 	// These are the versions in docs/tasks/upgrade-runbook.md.
-	oldVersion, newVersion = "v1.36.3", "v1.37.3"
+	oldVersion, newVersion = "v1.36.3", "v1.37.4"
 
 	// settleLimit is for all programs to be back, and to have their leaders, after something was done to a node.
 	settleLimit = 3 * time.Minute

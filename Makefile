@@ -23,10 +23,11 @@ KUBECTL ?= kubectl
 CONTAINER_TOOL ?= docker
 
 # Go compiles every package again for each set of flags. So demos, tests, checks, the control plane and hack/build.sh all use
-# these. Only the race detector needs others, and a C compiler.
+# these. Only the race detector needs others, and a C compiler. Debug information takes a sixth of the compiler's time, and
+# only a debugger reads it. The caller's flags come last, since the last -gcflags wins.
 export CGO_ENABLED := 0
-BUILD_FLAGS := -buildvcs=false -trimpath
-export GOFLAGS := $(strip $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS)) $(BUILD_FLAGS))
+BUILD_FLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(strip $(BUILD_FLAGS) $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS)))
 
 # What `coordinator --version` and the other programs say.
 VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo v0.0.0-$$(git rev-parse --short=12 HEAD 2>/dev/null || echo unknown))

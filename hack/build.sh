@@ -24,6 +24,6 @@ fi
 export CGO_ENABLED=0 GOFLAGS=-mod=readonly GOEXPERIMENT= GOAMD64=v1 GOARM64=v8.0
 # A program that can call methods by a name that is not constant keeps all methods of all types: a third more file, which is
 # resident. text/template and html/template do that, so the coordinator and the candidate use neither, and the tag stops gRPC from it.
-exec "${GO:-go}" build -trimpath -buildvcs=false -tags=grpcnotrace \
+exec "${GO:-go}" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -tags=grpcnotrace \
   -ldflags "-s -w -X github.com/lease-coordinator/coordinator/internal/version.version=$VERSION" \
   -o "$1" "./cmd/${2:-coordinator}"

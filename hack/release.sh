@@ -34,7 +34,7 @@ go=${GO:-go}
 # The tool runs on this machine, whatever it is.
 unset GOOS GOARCH
 # The tools share their compiled dependencies with what hack/build.sh builds.
-export CGO_ENABLED=0 GOFLAGS='-buildvcs=false -trimpath'
+export CGO_ENABLED=0 GOFLAGS='-buildvcs=false -trimpath -gcflags=all=-dwarf=false'
 image=${IMG:-lease-coordinator:$VERSION}
 # hack/publish.sh pushes the chart beside the image.
 charts=

@@ -118,7 +118,7 @@ func (e *evaluation) rank() {
 // admit gives each candidate a verdict, by all that does not depend on the strategy (rule 2).
 func (e *evaluation) admit() {
 	r := &e.ranking
-	r.verdicts = make([]Verdict, len(e.members))
+	r.verdicts = slices.Grow(r.verdicts[:0], len(e.members))[:len(e.members)]
 	superseded, drains := superseded(e.members), e.drains()
 	possible := e.Lease != nil || CanExist(e.Key.Name)
 	for i := range e.members {

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -86,8 +87,7 @@ func (e *evaluation) awaitVacancy(d Decision) Decision {
 // then d stands.
 func (e *evaluation) prepareElection(d Decision, v vacancy) Decision {
 	end := e.status.NotBefore
-	start := end.Add(-min(end.Sub(e.status.Since)/3, e.Settings.ElectionDuration))
-	if e.Now.Before(start) {
+	if start := preparationStart(e.status, e.Settings); e.Now.Before(start) {
 		d.noLaterThan(start)
 		return d
 	}
@@ -97,6 +97,11 @@ func (e *evaluation) prepareElection(d Decision, v vacancy) Decision {
 		return Decision{Action: Ping, Reason: v.reason, Candidate: d.Candidate, Pings: ping, Undecided: true, RevisitAt: d.RevisitAt}
 	}
 	return d
+}
+
+// preparationStart returns when the last third of a claim begins, or its last election duration if that is shorter.
+func preparationStart(status protocol.Status, settings *policy.Settings) time.Time {
+	return status.NotBefore.Add(-min(status.NotBefore.Sub(status.Since)/3, settings.ElectionDuration))
 }
 
 // The groups of a succession. Each is considered only if no candidate in those before it is alive.

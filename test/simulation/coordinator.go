@@ -105,9 +105,21 @@ func (c *coordination) decide() {
 	}
 	c.requeue.stop()
 	if at := c.ledger.Reconcile(c.key, c.mode(), c.clock()); !at.IsZero() {
-		c.requeue = c.after(max(at.Sub(c.clock()), time.Millisecond), c.decide)
+		c.revisitAt(at)
 	}
 	c.advance()
+}
+
+// revisitAt is the controller's requeue, and its timer for a lease at rest.
+func (c *coordination) revisitAt(at time.Time) {
+	c.requeue = c.after(max(at.Sub(c.clock()), time.Millisecond), func() {
+		later := c.ledger.Postponed(c.key, c.mode(), c.clock())
+		if later.IsZero() || c.w.NeverPostpones {
+			c.decide()
+			return
+		}
+		c.revisitAt(later)
+	})
 }
 
 // advance does what the ledger has ready.

@@ -15,6 +15,7 @@
 package ledger
 
 import (
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -124,14 +125,20 @@ func (l *Ledger) ledBy(key types.NamespacedName, of *lease, name coordinationv1.
 // Snapshot returns everything that a decision about the lease depends on, except the load. It shares its observations
 // with the ledger.
 func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, now time.Time) *election.Snapshot {
+	s := new(election.Snapshot)
+	l.fillSnapshot(s, key, settings, now)
+	return s
+}
+
+func (l *Ledger) fillSnapshot(s *election.Snapshot, key types.NamespacedName, settings *policy.Settings, now time.Time) {
 	of := l.leases[key]
 	if of == nil {
 		of = &lease{}
 	}
 	of.observed.Since, of.observed.Acting = l.since, l.acting
-	s := &election.Snapshot{
+	*s = election.Snapshot{
 		Now: now, Key: key,
-		Candidates:   make([]election.Candidate, 0, len(of.candidates)),
+		Candidates:   s.Candidates[:0],
 		Observed:     &of.observed,
 		InTreeActive: now.Before(l.inTreeActiveUntil()),
 		LastCordon:   l.nodes.lastCordon,
@@ -147,6 +154,7 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 	s.Servers = l.surveyFor(s, of)
 	var candidates []*candidate
 	s.Adoption, candidates = l.adoption(key, of, settings)
+	s.Candidates = slices.Grow(s.Candidates, len(candidates))
 	ignoreCordons := s.Resolved().IgnoreCordons.Value
 	for _, c := range candidates {
 		// Its Pod may have been seen after it.
@@ -161,7 +169,6 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 		s.Candidates = append(s.Candidates, facts)
 	}
 	l.excuseSelector(s)
-	return s
 }
 
 // lease returns the lease to write, given the resourceVersion that the write is based on: that of Before, or of the Lease
@@ -209,28 +216,4 @@ func (l *Ledger) endWrite(key types.NamespacedName, now time.Time) {
 		l.apply(key, of, s, now)
 	}
 	l.enqueueSpread(key)
-}
-
-// Explain decides on the lease as it is known now, changes nothing, and returns what led to the decision.
-func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, now time.Time) (x *election.Explanation) {
-	s := l.Snapshot(key, settings, now)
-	l.loads.Without(key, func(load strategy.Load) {
-		s.Load = load
-		x = election.Explain(s)
-	})
-	l.awaitInTree(&x.Decision)
-	x.Failover = l.failover(x)
-	x.Stops = l.stopCoverage(s)
-	x.Replicas = l.replicasOf(s)
-	return x
-}
-
-// RevisitIfRenewed returns when the next decision on a lease is due if its holder renews for that long. rests is false if one is due now.
-func (l *Ledger) RevisitIfRenewed(key types.NamespacedName, settings *policy.Settings, now time.Time, renewing time.Duration) (at time.Time, rests bool) {
-	s := l.Snapshot(key, settings, now)
-	observed := *s.Observed
-	observed.Claim.Duration += renewing
-	s.Observed = &observed
-	d := election.Decide(s)
-	return d.RevisitAt, d.Rests()
 }

@@ -311,7 +311,7 @@ func (w *world) skipClaim(l *lease) {
 	if l.dirty || !l.decision.Rests() || l.leader == nil || !l.leader.leads {
 		return
 	}
-	if at, rests := w.ledger.RevisitIfRenewed(l.key, w.settings, w.now, w.options.Within); rests {
+	if at, rests := election.RevisitIfRenewed(*w.ledger.Snapshot(l.key, w.settings, w.now), w.options.Within); rests {
 		l.next = at
 	}
 }

@@ -15,6 +15,8 @@
 package record
 
 import (
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
@@ -44,16 +46,89 @@ func (r Recording) Outages(node string) (outages []framework.Interval) {
 	return outages
 }
 
-// WithoutConnectedLeader returns for how long a lease had no leader, or one whose own node's kube-apiserver did not answer. It is for
-// components that talk to their own node.
-func (r Recording) WithoutConnectedLeader(lease string) time.Duration {
-	sum := r.Leaderless(lease, framework.Interval{Start: r.Start, End: r.End})
+// Stalls returns the times in which no node's kube-apiserver could read a Lease from etcd, so that no election could have done better.
+func (r Recording) Stalls() []framework.Interval {
+	stalls := []framework.Interval{{Start: r.Start, End: r.End}}
+	for _, e := range r.Events {
+		if e.Kind == framework.ProcessStarted && e.Process.Kind == framework.APIServerKind {
+			stalls = intersections(stalls, r.Outages(e.Process.Node))
+		}
+	}
+	return stalls
+}
+
+// Downtime is the time in which a lease had no leader, or one whose own node's kube-apiserver did not answer. It is for components that
+// talk to their own node.
+type Downtime struct {
+	Total time.Duration
+	// Stalled is the part of Total that lies in Recording.Stalls.
+	Stalled time.Duration
+	// Longest is the longest part of Total without a break, in a stall or not.
+	Longest time.Duration
+}
+
+// Downtime returns that of a lease.
+func (r Recording) Downtime(lease string) Downtime {
+	spans := intersections(r.Gaps(lease), []framework.Interval{{Start: r.Start, End: r.End}})
 	for _, term := range r.Leaders(lease) {
-		for _, outage := range r.Outages(term.Process.Node) {
-			if cutOff, ok := outage.Intersect(term.Interval); ok {
-				sum += cutOff.Duration()
+		spans = append(spans, intersections(r.Outages(term.Process.Node), []framework.Interval{term.Interval})...)
+	}
+	slices.SortFunc(spans, func(a, b framework.Interval) int { return a.Start.Compare(b.Start) })
+	d := Downtime{Total: sum(spans), Stalled: sum(intersections(spans, r.Stalls()))}
+	var unbroken framework.Interval
+	for _, span := range spans {
+		if span.Start.After(unbroken.End) {
+			unbroken.Start = span.Start
+		}
+		if span.End.After(unbroken.End) {
+			unbroken.End = span.End
+		}
+		d.Longest = max(d.Longest, unbroken.Duration())
+	}
+	return d
+}
+
+// Check returns an error if the time outside the stalls is above the limit. It also returns one if the lease may have expired, whatever
+// the cause: if it had no connected leader for a whole renew deadline.
+func (d Downtime) Check(limit, renewDeadline time.Duration) error {
+	switch {
+	case d.Longest >= renewDeadline:
+		return fmt.Errorf("%s without a connected leader in one piece, as after an expiry", seconds(d.Longest))
+	case d.Total-d.Stalled > limit:
+		return fmt.Errorf("%s without a connected leader while etcd answered, want at most %s", seconds(d.Total-d.Stalled), limit)
+	}
+	return nil
+}
+
+// WithoutConnectedLeader returns the Total of a lease's Downtime.
+func (r Recording) WithoutConnectedLeader(lease string) time.Duration { return r.Downtime(lease).Total }
+
+// Downtimes is a table with the Downtime of each component, for which the manual's word is leaderless.
+func (r Result) Downtimes() string {
+	rows := [][]string{{"elected by", "component", "leaderless", "of that, etcd slow for all", "the rest", "longest", "strict skew"}}
+	for _, v := range r.Verdicts {
+		d := r.Downtime(v.Component.Lease)
+		rows = append(rows, []string{
+			r.System, string(v.Component.Kind), seconds(d.Total), seconds(d.Stalled), seconds(d.Total - d.Stalled), seconds(d.Longest), seconds(v.Skewed()),
+		})
+	}
+	return table(rows)
+}
+
+func intersections(these, those []framework.Interval) (common []framework.Interval) {
+	for _, a := range these {
+		for _, b := range those {
+			if both, overlaps := a.Intersect(b); overlaps {
+				common = append(common, both)
 			}
 		}
 	}
-	return sum
+	return common
+}
+
+func sum(spans []framework.Interval) (total time.Duration) {
+	for _, span := range spans {
+		total += span.Duration()
+	}
+	return total
 }

@@ -79,17 +79,11 @@ func who(t framework.Term) string { return t.Process.Node + " (" + t.Process.Emu
 
 // Leaderless is for how long nobody led a lease within a span of time.
 func (r Recording) Leaderless(lease string, within framework.Interval) time.Duration {
-	var sum time.Duration
-	for _, gap := range r.Gaps(lease) {
-		if both, ok := gap.Intersect(within); ok {
-			sum += both.Duration()
-		}
-	}
-	return sum
+	return sum(intersections(r.Gaps(lease), []framework.Interval{within}))
 }
 
 // Summary is a table with a row for each component of each result. Its last column counts a leader that cannot reach its kube-apiserver
-// as a leader, so it can be less than what the manual calls leaderless; see WithoutConnectedLeader.
+// as a leader, so it can be less than what the manual calls leaderless; see Downtime.
 func Summary(results ...Result) string {
 	rows := [][]string{{"elected by", "component", "changes of leader", "strict skew", "local skew", "two leaders", "no leader at all"}}
 	for _, r := range results {

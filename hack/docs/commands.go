@@ -103,7 +103,7 @@ func (c commandsPage) command(p program, path []string) error {
 		return nil
 	}
 	c.commands[h.description] = name
-	writeDescription(c.w, strings.TrimSuffix(h.description, cmdbase.OperationCodes))
+	writeDescription(c.w, h.description)
 	if h.usage != name+" [flags]\n" {
 		fmt.Fprintf(c.w, "\n```\n%s```\n", h.usage)
 	}
@@ -191,6 +191,10 @@ func (c commandsPage) options(p program) error {
 // writeDescription writes paragraphs. Those with indented lines keep their layout, as they do in a terminal.
 func writeDescription(w io.Writer, text string) {
 	for paragraph := range strings.SplitSeq(text, "\n\n") {
+		// The introduction says that once. The help breaks its lines anew.
+		if slices.Equal(strings.Fields(paragraph), strings.Fields(cmdbase.OperationCodes)) {
+			continue
+		}
 		if strings.HasPrefix(paragraph, " ") || strings.Contains(paragraph, "\n ") {
 			fmt.Fprintf(w, "\n```\n%s\n```\n", paragraph)
 		} else {

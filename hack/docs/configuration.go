@@ -26,11 +26,11 @@ import (
 const configurationIntroduction = `
 ## Fields of the configuration file
 
-These are the fields of the coordinator's [configuration file](configuration.md). A running coordinator applies a change of a *live*
-field. The other fields need a *restart*. The flag ` + "`--lease-strategy`" + ` adds to ` + "`leaseStrategies`" + `.
+These are the fields of the coordinator's [configuration file](configuration.md). Most mean the same as [a flag](#coordinator). A running
+coordinator applies a change of a *live* field. The other fields need a *restart*. The flag ` + "`--lease-strategy`" + ` adds to ` + "`leaseStrategies`" + `.
 
-| field | type | flag | takes effect | meaning |
-|---|---|---|---|---|
+| field | type | takes effect | meaning |
+|---|---|---|---|
 `
 
 // takesEffect ends the comment of a field, or that of the field around it.
@@ -66,11 +66,11 @@ func configurationFields(w io.Writer) error {
 		if effect == "" || hasFlag && set.live != (effect == "live") {
 			return fmt.Errorf("the comment of %s must end with Live or Restart, whichever is true", f.path)
 		}
-		flag := ""
+		meaning := sentences(takesEffect.ReplaceAllString(f.doc.text, ""))
 		if hasFlag {
-			flag = code("--" + set.flag)
+			meaning = code("--" + set.flag)
 		}
-		fmt.Fprintf(w, "| `%s` | %s | %s | %s | %s |\n", f.path, f.kind, flag, effect, sentences(takesEffect.ReplaceAllString(f.doc.text, "")))
+		fmt.Fprintf(w, "| `%s` | %s | %s | %s |\n", f.path, f.kind, effect, meaning)
 	}
 	return nil
 }

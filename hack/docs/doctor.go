@@ -37,11 +37,9 @@ kubectl lease-coordinator doctor --in-tree=replace --config=f.yaml   # the flags
 
 [Its help](commands.md#kubectl-lease-coordinator-doctor) says what it sends, which permissions it needs, and how long it waits.
 
-doctor reads most objects only once, and judges them by their timestamps. It uses the times that the API server recorded in
-managedFields, so a wrong clock on a client does not mislead it.
+doctor judges objects by the times that the API server has recorded in managedFields, so a client's wrong clock does not mislead it.
 
-The kube-apiservers behind a load balancer may be configured differently, so doctor opens several connections. It can still miss a
-kube-apiserver, if none of the connections happens to reach that server.
+The kube-apiservers behind a load balancer may differ, so doctor opens several connections. It can still miss one.
 
 Each finding has one of the following states. The worst state in the report determines the exit code.
 
@@ -53,9 +51,8 @@ Each finding has one of the following states. The worst state in the report dete
 | ` + "`warning`" + ` | leader election works now, but is at risk | 3 |
 | ` + "`error`" + ` | something does not work | 4 |
 
-If [the API server is slow](../tasks/troubleshooting.md#the-api-server-is-slow), doctor prints what it has found, and the other checks are ` + "`unchecked`" + `.
-If the API server does not answer at all, doctor prints an error instead of the report, and exits with code 1. Exit code 2 means that
-the flags or the configuration file are invalid.
+If [the API server](../tasks/troubleshooting.md#the-api-server-is-slow) does not answer at all, doctor prints an error instead of the report, and
+exits with 1. It exits with 2 if the flags or the configuration file are invalid.
 
 With ` + "`-o json`" + `, the report has the fields ` + "`server`" + `, ` + "`version`" + `, ` + "`now`" + `, ` + "`summary`" + ` and ` + "`findings`" + `. The field ` + "`summary`" + ` counts the
 findings in each state. Each finding has the fields ` + "`check`" + `, ` + "`outcome`" + `, ` + "`severity`" + `, ` + "`object`" + `, ` + "`found`" + `, ` + "`impact`" + ` and ` + "`remedy`" + `. If a

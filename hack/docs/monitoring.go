@@ -35,11 +35,8 @@ This page lists the coordinator's metrics, its events, and the reasons for its d
 
 ## Dashboard
 
-[lease-coordinator.json](../../config/prometheus/dashboard/lease-coordinator.json) is a dashboard for Grafana. It shows:
-
-- whether every lease has a leader;
-- when and why leaders changed, and how long each lease was without a leader;
-- whether a coordinator is active, how much CPU and memory it uses, and how many requests it sends.
+[lease-coordinator.json](../../config/prometheus/dashboard/lease-coordinator.json) is a dashboard for Grafana. It shows
+who leads, when and why leaders changed, how long nobody led, and the coordinators' state and load.
 
 Import the file into Grafana, or add the kustomize component ` + "`config/prometheus/dashboard`" + ` to your installation. The component puts
 the dashboard in a ConfigMap. Grafana loads that ConfigMap if it runs with a dashboard sidecar, as it does in kube-prometheus-stack.
@@ -59,11 +56,10 @@ Above 30 min, it is the sum of the outages that ended in that step of the graph.
 ## Metrics
 
 The coordinator serves its metrics at ` + "`/metrics`" + `, on the address in ` + "`--metrics-bind-address`" + `. A client needs RBAC permission to ` + "`get`" + `
-that path. If all of a counter's label values are known in advance, the counter is served from startup, with the value 0. Durations
-are measured by the coordinator's own clock.
+that path. Counters whose label values are known in advance start at 0. Durations are by the coordinator's clock.
 
-A metric with the label ` + "`lease`" + ` has series for each lease that has candidates. When a lease is gone, its series disappear. The gauges
-with that label are computed at each scrape. Only the active coordinator serves these gauges, so a sum over all coordinators counts
+A metric with the label ` + "`lease`" + ` has series for each lease that has candidates. Only the active coordinator serves
+the gauges among them, so a sum over all coordinators counts
 each lease once. The label ` + "`state`" + ` of a lease's candidates has one of [the candidates' states](kubectl.md#states).
 
 | metric | type | labels | meaning |
@@ -81,11 +77,11 @@ func monitoring(w io.Writer) error {
 		fmt.Fprintf(w, "| `%s` | %s | %s | %s |\n", d.Name, d.Type, strings.Join(labels, ", "), d.Help)
 	}
 	for _, section := range []struct{ title, text, file, prefix, column string }{
-		{"Events", "The coordinator records an event for each change, but not for routine renewals. Most events are recorded on the Lease, or on the\ncandidate that they are about. `ServerChanged` and `ServerRestored` are recorded on the Lease that the coordinator's replicas use for\ntheir own leader election.\n\nIf an event reports a decision of the coordinator, the event's message explains the decision to a human reader. Programs should read\nthese annotations of the event instead:\n\n- `lease-coordinator.dev/decision-reason`: the [reason](#reasons) for the decision.\n- `lease-coordinator.dev/decision-holder`: the Lease's holder at the time of the decision.\n- `lease-coordinator.dev/decision-candidate`: the candidate that the decision is about.\n\nThe events about a client certificate have its expiry in the annotation `lease-coordinator.dev/certificate-expiry`.",
+		{"Events", "The coordinator records an event for each change, but not for routine renewals. Most events are recorded on the Lease, or on the\ncandidate that they are about. `ServerChanged` and `ServerRestored` are recorded on the Lease that the coordinator's replicas use for\ntheir own leader election.\n\nThe message of a decision's event is for people. Programs should read its annotations:\n\n- `lease-coordinator.dev/decision-reason`: the [reason](#reasons) for the decision.\n- `lease-coordinator.dev/decision-holder`: the Lease's holder at the time of the decision.\n- `lease-coordinator.dev/decision-candidate`: the candidate that the decision is about.\n\nThe events about a client certificate have its expiry in the annotation `lease-coordinator.dev/certificate-expiry`.",
 			"internal/telemetry/events.go", "Event", "reason"},
-		{"Events about the configuration", "These events are recorded on the Lease that the coordinator's replicas use for their own leader election.",
+		{"Events about the configuration", "These are recorded on the coordinator's lock.",
 			"internal/telemetry/configuration.go", "Event", "reason"},
-		{"Actions", "An action is what the coordinator does to carry out a decision. Actions appear in the metric label `action`, in the field `action` of\nevents, and in the log key `action`.",
+		{"Actions", "An action carries out a decision. It appears as `action` in metrics, events and the log.",
 			"internal/election/decision.go", "", "action"},
 	} {
 		constants, err := constantsOf(section.file, section.prefix)

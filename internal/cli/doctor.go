@@ -50,8 +50,8 @@ func NewDoctor(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `Check the API server, the coordinator and its permissions, and every coordinated lease. For each problem, print what was found, its
 impact, and the remedy.
 
-doctor changes nothing. It only reads objects, checks permissions, and writes Leases as server-side dry runs. If you
-lack the permission for a check, doctor reports it as not checked. doctor reads the coordinator's settings from the
+doctor changes nothing: it writes Leases only as dry runs. A check that you lack the permission for is reported as not
+checked. doctor reads the coordinator's settings from the
 coordinator's own Lease, or else from its Pods. You can pass the settings as flags or with --config instead.
 
 doctor waits for at most --watch plus 30s, or plus --request-timeout if that is longer. If the API server is too slow for
@@ -146,9 +146,9 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	fs := command.Flags()
 	fs.SortFlags = false
 	out.addFormat(fs)
-	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed. This is the default for -o text; other formats have all findings.")
+	fs.BoolVar(&problemsOnly, "problems-only", false, "Leave out notes and the checks that passed. This is the default for -o text; other formats have all findings.")
 	fs.BoolP("all-namespaces", "A", false, "Has no effect: doctor always checks all namespaces that you may read.")
-	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease, which shows that it is running. With 0, doctor does not wait, and relies on that Lease's last renewal time.")
+	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease. With 0, doctor goes by the last renewal time.")
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: the user of the coordinator's Pods, or of its roles if it is down. If doctor finds neither, it tries the service account lease-coordinator, then the user lease-coordinator.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(all)

@@ -33,9 +33,8 @@ func NewExplain(streams Streams, cluster Cluster) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "explain [LEASE]",
 		Short: "Explain why a lease has its present leader",
-		Long: `Rank the candidates of a lease as the coordinator does. Print why the current leader was chosen, why each of the other
-candidates was not, and what the coordinator will do next. explain changes nothing. It assumes that the timestamps in the
-Leases and LeaseCandidates are correct.
+		Long: `Rank the candidates of a lease as the coordinator does. Print why the leader was chosen, why the others were not, and
+what the coordinator will do next. explain changes nothing, and trusts the objects' timestamps.
 
 LEASE is NAME or NAMESPACE/NAME. If you omit LEASE, all leases of the namespace are explained.
 

@@ -38,8 +38,8 @@ func NewFencingPolicy(streams Streams) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "fencing-policy --lease LEASE --service-account NAME --resources LIST",
 		Short: "Print admission policies that reject writes from former leaders",
-		Long: `Print ValidatingAdmissionPolicies and their bindings for one application. Once you apply them, kube-apiserver rejects the
-application's writes to the given resources, unless they come from the replica that is the current leader. Other users and
+		Long: `Print ValidatingAdmissionPolicies and their bindings, with which kube-apiserver rejects an application's writes to
+the given resources unless they come from its leader. Other users and
 applications are normally not affected. However, while the application's Lease does not exist, no client can create or
 change the protected objects.
 

@@ -47,8 +47,8 @@ func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "history [LEASE]",
 		Short: "Show the past leaders of a lease, and why each took over",
-		Long: `List the current and past leaders of a lease, newest first. Each row shows when that leader took over, why, and how long
-it led. The row also shows how long the lease had no leader before that. If the lease has no leader now, the first row
+		Long: `List the current and past leaders of a lease, newest first. Each row shows when and why that leader took over, how long
+it led, and how long nobody led before. If the lease has no leader now, the first row
 says so. A '~' marks an estimate, and a '<' an upper bound. A '?' marks a value that no coordinator saw.
 On a terminal, long names are shortened; -o wide shows them whole. A second table says why leaders lost the lease, and when they missed renewals.
 

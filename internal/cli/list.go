@@ -136,9 +136,8 @@ func NewList(streams Streams, cluster Cluster) *cobra.Command {
   Unknown  the lease has no leader, and its workload could not be read
   Paused   coordination of the lease is paused
 
-The column OTHERS counts the candidates that could take over. It leaves out candidates that are on a drained node or seem
-to have exited. A '?' means that the number is unknown, for example because the lease uses plain (uncoordinated) leader
-election. The column LEADER shows the leader's host or Pod; -o wide shows its full identity.`,
+OTHERS counts the candidates that could take over, so none that is drained or seems to have exited. It is '?' if the
+number is unknown, as with plain leader election. LEADER shows the leader's host or Pod; -o wide shows its full identity.`,
 		Example: `  coordinator list -A
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
 		Args: cobra.MaximumNArgs(1),

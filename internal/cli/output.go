@@ -65,7 +65,7 @@ type column struct {
 func (o *output) addFormat(fs *pflag.FlagSet, ownFormats ...string) {
 	o.ownFormats = ownFormats
 	formats := slices.Concat([]string{"text", "wide"}, ownFormats, []string{"json", "yaml"})
-	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: "+strings.Join(formats, ", ")+" or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
+	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: "+strings.Join(formats, ", ")+" or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE, where a list is under .items.")
 	cmdbase.OfferValues(fs, "output", formats...)
 }
 

@@ -54,8 +54,8 @@ NODE is the name of a node or a candidate. EMULATION defaults to VERSION, but wi
 and for adopted Pods. Each step begins when the previous step causes
 no more changes of leader. Without LEASE, all coordinated leases are simulated together.
 
-By default, plan assumes that a leader does not release its lease when it stops, like kube-controller-manager. The lease
-then has to expire, unless it has fast failover. If your leaders release their lease, as kube-scheduler does, pass --release.
+plan assumes that a stopped leader's lease has to expire, unless it has fast failover. If your leaders release their
+lease, as kube-scheduler does, pass --release.
 
 Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 		Example: `  coordinator plan -n kube-system kube-scheduler n1=1.38.0 n2=1.38.0

@@ -179,11 +179,11 @@ func (f *Flags) addElection(fs *pflag.FlagSet) {
 		fs.StringVar(&f.Strategy, "strategy", f.Strategy, "The strategy of every lease that has no setting of its own, such as a LeasePolicy's. Default: what each lease's candidates ask for.")
 	}
 	fs.StringArrayVar(&f.LeaseStrategies, "lease-strategy", f.LeaseStrategies, "Set the strategy of some leases, as [namespace/]lease=strategy. This overrides the strategy that the candidates of those leases ask for. Namespace and lease may be patterns with '*', '?' and '[a-z]'. If several patterns match a lease, the most specific one applies. May be repeated. Takes precedence over the configuration file.")
-	fs.DurationVar(&f.ElectionDuration, "election-duration", f.ElectionDuration, "How long the coordinator waits for a candidate to answer a ping, which checks that the candidate is alive. Allow at least one round trip between the slowest candidate and the API server.")
-	fs.DurationVar(&f.CandidateTTL, "candidate-ttl", f.CandidateTTL, "How long a candidate stays in the election without renewing its LeaseCandidate. Candidates built on client-go renew every 5 minutes.")
-	fs.DurationVar(&f.TakeUpTimeout, "take-up-timeout", f.TakeUpTimeout, "How long the coordinator waits for a newly chosen leader to renew the Lease for the first time. If no renewal comes, the election is repeated. Must be 0, or at least 5s. 0 means the longest of 5s, a third of the previous leader's lease duration, and 2.2 of its retry periods.")
+	fs.DurationVar(&f.ElectionDuration, "election-duration", f.ElectionDuration, "How long a candidate has to answer a ping. Allow at least 100ms, and one round trip between the slowest candidate and the API server.")
+	fs.DurationVar(&f.CandidateTTL, "candidate-ttl", f.CandidateTTL, "How long a candidate stays in the election without renewing its LeaseCandidate. At least twice --election-duration. Candidates built on client-go renew every 5 minutes.")
+	fs.DurationVar(&f.TakeUpTimeout, "take-up-timeout", f.TakeUpTimeout, "How long a newly chosen leader has for its first renewal, before the election is repeated. Must be 0, or at least 5s. 0 means the longest of 5s, a third of the previous leader's lease duration, and 2.2 of its retry periods.")
 	fs.BoolVar(&f.IgnoreCordons, "ignore-cordons", f.IgnoreCordons, "Leave leaders on cordoned nodes. By default, a coordinator that runs with --watch-pods moves leadership off a node when the node is cordoned.")
-	fs.StringSliceVar(&f.CordonTaints, "cordon-taints", f.CordonTaints, "Treat a node as cordoned if it has a taint with one of these keys. Autoscalers use such taints, instead of a cordon, to mark a node that they are removing.")
+	fs.StringSliceVar(&f.CordonTaints, "cordon-taints", f.CordonTaints, "Treat a node as cordoned if it has a taint with one of these keys, as autoscalers set before they remove it.")
 	fs.DurationVar(&f.MinTerm, "min-term", f.MinTerm, "Minimum time for which a healthy leader keeps the lease before a better candidate can replace it.")
 }
 
@@ -206,11 +206,11 @@ func (f *Flags) Add(fs *pflag.FlagSet) {
 
 func (f *Flags) addScope(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&f.Namespaces, "namespaces", f.Namespaces, "Coordinate only the leases in these namespaces. Use this if the coordinator has no cluster-wide permissions. Default: all except kube-node-lease.")
-	fs.StringVar(&f.ShardText, "shard", f.ShardText, "Divide the namespaces into shards, and coordinate only one shard. For example, 1/4 is the first of four shards. Use this if one coordinator cannot keep up with all leases. The coordinators of each shard elect their active replica through a separate Lease, whose name has a suffix such as -1-of-4. Default: no sharding.")
+	fs.StringVar(&f.ShardText, "shard", f.ShardText, "Coordinate only one shard of the namespaces, such as 1/4, the first of four. Each shard has its own lock, with a suffix such as -1-of-4. Default: no sharding.")
 	fs.StringVar((*string)(&f.InTree), "in-tree", string(f.InTree), "What to do if kube-apiserver runs its own coordinator (feature gate CoordinatedLeaderElection). With 'yield', kube-apiserver keeps handling the leases whose strategy is OldestEmulationVersion. With 'replace', this coordinator handles all leases, and kube-apiserver's coordinator waits as a standby.")
 	fs.BoolVar(&f.WatchPods, "watch-pods", f.WatchPods, "Watch all nodes, and the Pods that take part in elections. The coordinator can then replace a leader as soon as its container exits, and move leadership off cordoned nodes. 'kubectl lease-coordinator adopt' also depends on this flag. Requires the manifests in config/pods.")
 	fs.BoolVar(&f.DrainOnAPIServerShutdown, "drain-on-apiserver-shutdown", f.DrainOnAPIServerShutdown, "Move the leaders of kube-controller-manager and kube-scheduler off a node when its kube-apiserver announces its stop. Use this if these components talk to their own node's kube-apiserver, as with kubeadm, and give kube-apiserver --shutdown-delay-duration=20s. Other leases follow if their LeasePolicy sets followAnnouncedStops. Requires --watch-pods, and the permissions in config/apiserver-shutdown.")
-	fs.BoolVar(&f.DryRun, "dry-run", f.DryRun, "Log decisions, update metrics and record histories, but do not change any Lease or LeaseCandidate. The only exception is the Lease through which the coordinator's own replicas elect their leader.")
+	fs.BoolVar(&f.DryRun, "dry-run", f.DryRun, "Log decisions, update metrics and record histories, but change no LeaseCandidate, and no Lease except the coordinator's lock.")
 }
 
 func (f *Flags) addConnection(fs *pflag.FlagSet) {
@@ -220,12 +220,12 @@ func (f *Flags) addConnection(fs *pflag.FlagSet) {
 }
 
 func (f *Flags) addLock(fs *pflag.FlagSet) {
-	fs.BoolVar(&f.LeaderElect, "leader-elect", f.LeaderElect, "Use leader election among the coordinator's own replicas, so that only one replica is active. The Lease for this election is called the coordinator's lock. Turn this off only if you run a single replica.")
-	fs.StringVar(&f.LockNamespace, "leader-elect-resource-namespace", f.LockNamespace, "Namespace of the Lease through which the coordinator's own replicas elect their leader. With --in-tree=replace, they use the Lease kube-system/leader-election-controller instead.")
-	fs.StringVar(&f.LockName, "leader-elect-resource-name", f.LockName, "Name of the Lease through which the coordinator's own replicas elect their leader.")
-	fs.DurationVar(&f.LeaseDuration, "leader-elect-lease-duration", f.LeaseDuration, "How long the coordinator's own Lease must go without a renewal before a standby coordinator takes over. Must be whole seconds. Must exceed --leader-elect-renew-deadline.")
-	fs.DurationVar(&f.RenewDeadline, "leader-elect-renew-deadline", f.RenewDeadline, "How long the active coordinator keeps trying to renew its own Lease before it stops coordinating. Must exceed 1.2 times --leader-elect-retry-period.")
-	fs.DurationVar(&f.RetryPeriod, "leader-elect-retry-period", f.RetryPeriod, "How long to wait between attempts to acquire or renew the coordinator's own Lease.")
+	fs.BoolVar(&f.LeaderElect, "leader-elect", f.LeaderElect, "Elect one active replica of the coordinator, through a Lease that is called its lock. Turn this off only if you run a single replica.")
+	fs.StringVar(&f.LockNamespace, "leader-elect-resource-namespace", f.LockNamespace, "Namespace of the lock. With --in-tree=replace, the lock is kube-system/leader-election-controller instead.")
+	fs.StringVar(&f.LockName, "leader-elect-resource-name", f.LockName, "Name of the lock.")
+	fs.DurationVar(&f.LeaseDuration, "leader-elect-lease-duration", f.LeaseDuration, "How long the lock must go without a renewal before a standby takes over. Whole seconds, more than --leader-elect-renew-deadline.")
+	fs.DurationVar(&f.RenewDeadline, "leader-elect-renew-deadline", f.RenewDeadline, "How long the active coordinator keeps trying to renew the lock before it stops coordinating. Must exceed 1.2 times --leader-elect-retry-period.")
+	fs.DurationVar(&f.RetryPeriod, "leader-elect-retry-period", f.RetryPeriod, "How long to wait between attempts to acquire or renew the lock.")
 }
 
 func (f *Flags) addObservation(fs *pflag.FlagSet) {

@@ -35,12 +35,10 @@ func NewCommand(log io.Writer) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "coordinator",
 		Short: "Coordinate leader election in a Kubernetes cluster",
-		Long: `Rank the replicas that compete for each Lease, and make the best one the leader. This works with unmodified
-kube-controller-manager and kube-scheduler, and with programs that use client-go or this project's library. It also works
-with controllers that use plain (uncoordinated) leader election, after you run 'kubectl lease-coordinator adopt' for their leases.
+		Long: `Rank the replicas that compete for each Lease, and make the best one the leader. The replicas register
+LeaseCandidates, or are adopted with 'kubectl lease-coordinator adopt'.
 
-The coordinator starts to change leaders as soon as it runs. To keep it from doing so in the wrong cluster, you must pass
---kubeconfig when you run it outside a Pod. Except for 'adopter', the subcommands only read from the cluster.
+The coordinator changes leaders as soon as it runs, so outside a Pod you must name the cluster with --kubeconfig. Except for 'adopter', the subcommands only read from the cluster.
 
 Exit codes: 0 after SIGTERM or SIGINT, 1 if it could not run, 2 if the flags or the configuration file are invalid.`,
 		Args:    cobra.NoArgs,

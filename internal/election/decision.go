@@ -40,25 +40,20 @@ const (
 	Prefer Action = "Prefer"
 	// ClearPreferred removes preferredHolder from the Lease, so that the leader no longer has to step down.
 	ClearPreferred Action = "ClearPreferred"
-	// Revoke takes the Lease away from a leader that does not support requests to step down. The coordinator writes a placeholder
-	// as the holder, so the leader's next renewal fails.
+	// Revoke writes a placeholder as the holder, so that the leader's next renewal fails.
 	Revoke Action = "Revoke"
-	// Restore puts a Lease back to its last known state, after another client deleted or overwrote it while its leader was
-	// running.
+	// Restore puts a deleted or overwritten Lease back to its last known state.
 	Restore Action = "Restore"
-	// Offer prepares a Lease for a third party's coordinator, by writing the candidates' strategy to a Lease that has no holder.
-	// If the Lease is missing, it is created.
+	// Offer writes the candidates' strategy to a missing or vacant Lease, for a third party's coordinator.
 	Offer Action = "Offer"
-	// EndRequest removes an operator's request to move leadership, once the request has been carried out, has expired or has
-	// proved impossible.
+	// EndRequest removes an operator's request to move leadership that is fulfilled, expired or impossible.
 	EndRequest Action = "EndRequest"
 	// Collect deletes the LeaseCandidates of processes that are gone.
 	Collect Action = "Collect"
-	// Steer updates the annotations on the Lease of an adopted (unmodified) controller. They say which Pods may lead next, and why
+	// Steer updates the annotations on the Lease of an adopted controller. They say which Pods may lead next, and why
 	// the current leader took over.
 	Steer Action = "Steer"
-	// Vacate clears the holder from the Lease of an adopted (unmodified) controller after the leader has stopped. The other
-	// replicas then do not have to wait for the Lease to expire.
+	// Vacate clears a stopped holder from an adopted Lease, so that nobody waits for its expiry.
 	Vacate Action = "Vacate"
 	// UpdateDrains adds the drain of a node whose kube-apiserver or guard Pod has announced its stop, or removes such a drain.
 	UpdateDrains Action = "UpdateDrains"

@@ -161,13 +161,13 @@ var reasons = []reason{
 		meaning: "a better candidate must wait until the current leader has led for the minimum time (`--min-term`)",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonHoldOff, rule: 23,
-		meaning: "a better candidate must wait, for one of three reasons: that candidate failed recently, the leader ignored a request to step down, or an administrator has chosen the current leader with a hand-off",
+		meaning: "a better candidate must wait: it failed recently, the leader ignored a request to step down, or a hand-off holds the leader in place",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonAwaitingRenewals, rule: 7,
-		meaning: "a better candidate must wait until the coordinator has seen the leader renew a few times. The coordinator uses the interval between renewals to work out how long the leader needs to stop",
+		meaning: "a better candidate must wait until a few renewals have shown how long the leader needs to stop",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonAwaitingCordons, rule: 27,
-		meaning: "the leader's node was cordoned. Before it picks a successor, the coordinator waits briefly in case more nodes are cordoned",
+		meaning: "the leader's node was cordoned, and the coordinator waits briefly in case more nodes follow",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonAnnouncedStop, rule: 27,
 		meaning: "a node's kube-apiserver or guard Pod has announced its stop, or the node is back after one",
@@ -224,19 +224,19 @@ var reasons = []reason{
 		meaning: "the holder was told to step down, and its lease has expired",
 		phrase:  func(d Decision) string { return "the term of " + d.Holder + " has ended" }},
 	{Reason: ReasonNotTakenUp, rule: 11,
-		meaning: "the candidate that was appointed as leader did not renew the Lease in time",
+		meaning: "the appointed candidate did not renew the Lease in time",
 		phrase:  func(d Decision) string { return d.Holder + " was appointed but did not renew the Lease in time" }},
 	{Reason: ReasonAppointeeGone, rule: 11,
-		meaning: "the candidate that was appointed as leader disappeared or stopped answering before it renewed the Lease",
+		meaning: "the appointed candidate disappeared or stopped answering before it renewed the Lease",
 		phrase:  func(d Decision) string { return d.Holder + ", which was appointed, " + d.Detail }},
 	{Reason: ReasonExpiring, rule: 9,
 		meaning: "the lease is about to expire, because the holder has stopped renewing it",
 		phrase:  func(d Decision) string { return d.Holder + " is not renewing" }},
 	{Reason: ReasonAwaitingTakeUp, rule: 11,
-		meaning: "the candidate that was appointed as leader has not renewed the Lease yet",
+		meaning: "the appointed candidate has not renewed the Lease yet",
 		phrase:  func(d Decision) string { return d.Holder + " was appointed and has not renewed the Lease yet" }},
 	{Reason: ReasonAwaitingAcks, rule: 9,
-		meaning: "the coordinator has pinged the candidates that could win the election, and is waiting for their answers",
+		meaning: "the candidates that could win were pinged, and may still answer",
 		phrase:  func(d Decision) string { return "waiting for " + d.Candidate + " to answer a ping" }},
 	{Reason: ReasonNobodyAlive, rule: 12, blocks: always,
 		meaning: "none of the candidates that are allowed to lead has answered a ping",
@@ -255,7 +255,7 @@ var reasons = []reason{
 			return "the lease was deleted while the claim of " + d.Holder + " was still valid"
 		}},
 	{Reason: ReasonContested, rule: 18,
-		meaning: "the Lease was released, but the release may have come from a former leader instead of the current leader. The coordinator assumes that the current leader is still working",
+		meaning: "the Lease was released, but perhaps by a former leader, so the current one counts as still working",
 		phrase: func(d Decision) string {
 			return "the lease was released, but perhaps not by " + d.Holder + ", whose claim is still valid"
 		}},
@@ -265,13 +265,13 @@ var reasons = []reason{
 			return "another client overwrote the Lease while the claim of " + d.Holder + " was still valid"
 		}},
 	{Reason: ReasonUnseenClaim, rule: 13, blocks: always,
-		meaning: "the Lease has no holder, but this coordinator has only just started to watch it. The coordinator waits, in case a client deleted or emptied the Lease while a leader was still working",
+		meaning: "the Lease has no holder, but this coordinator has just started, and a leader may still be working",
 		phrase: func(Decision) string {
 			return "the Lease names no holder, but a leader that this coordinator has not seen may still be working"
 		}},
 
 	{Reason: ReasonRequestOver, rule: 26,
-		meaning: "an operator's request to move leadership has been carried out, or the period for which the requested leader was kept in place has ended",
+		meaning: "an operator's request to move leadership has been carried out, or its hold has ended",
 		phrase:  func(d Decision) string { return d.Detail }},
 	{Reason: ReasonRequestLapsed, rule: 26,
 		meaning: "an operator's request to move leadership expired before it could be carried out",
@@ -281,7 +281,7 @@ var reasons = []reason{
 		phrase:  func(d Decision) string { return d.Detail }},
 
 	{Reason: ReasonReserved, rule: 28,
-		meaning: "the coordinator changed the list of Pods that may become the next leader of an adopted (unmodified) controller",
+		meaning: "the coordinator changed the list of Pods that may become the next leader of an adopted controller",
 		phrase: func(d Decision) string {
 			then := ""
 			if d.Reservation.SecondTurn != "" {
@@ -290,21 +290,21 @@ var reasons = []reason{
 			return "the next term is open to " + cmp.Or(d.Reservation.Successors, d.Candidate, "every Pod") + then + d.Detail
 		}},
 	{Reason: ReasonAcquired, rule: 28,
-		meaning: "a Pod of an adopted (unmodified) controller has acquired the lease",
+		meaning: "a Pod of an adopted controller has acquired the lease",
 		phrase:  func(d Decision) string { return d.Holder + " has acquired the lease by plain election" }},
 	{Reason: ReasonAwaitingAcquisition, rule: 28, blocks: withDetail,
-		meaning: "an adopted (unmodified) controller has no leader, and the coordinator is waiting for one of its Pods to acquire the lease",
+		meaning: "an adopted controller has no leader until one of its Pods acquires the lease",
 		phrase: func(d Decision) string {
 			return cmp.Or(d.Detail, "waiting for "+cmp.Or(d.Reservation.Successors, "a Pod")+" to acquire the lease")
 		}},
 	{Reason: ReasonAwaitingExit, rule: 28,
-		meaning: "the leader of an adopted (unmodified) controller may be about to exit by itself, so the coordinator waits before it takes the Lease away",
+		meaning: "the leader of an adopted controller may be about to exit by itself, so the coordinator waits before it takes the Lease away",
 		phrase:  func(d Decision) string { return "leader " + d.Holder + " is given time to exit: " + d.Detail }},
 	{Reason: ReasonUnsteerable, rule: 28, blocks: always,
-		meaning: "the coordinator cannot influence which Pod leads an adopted (unmodified) controller. The cause is an incompatible leader election library, a wrong Pod selector, or missing permissions",
+		meaning: "the coordinator cannot steer an adopted controller, because of its library, its selector or missing permissions",
 		phrase:  func(d Decision) string { return "the lease is left to plain election: " + d.Detail }},
 	{Reason: ReasonUnadopted, rule: 28,
-		meaning: "the coordinator has stopped treating a controller's Pods as candidates. Either the lease's adoption was ended, or the lease now has LeaseCandidates",
+		meaning: "the lease's adoption was ended, or the lease now has LeaseCandidates",
 		phrase:  func(Decision) string { return "the lease is no longer adopted" }},
 	{Reason: ReasonHolderExited, rule: 29,
 		meaning: "the kubelet reports that the holder's container has exited",

@@ -59,7 +59,7 @@ const (
 func newConfigurationMetrics(d *definer) configurationMetrics {
 	m := configurationMetrics{
 		reloads: d.counters("configuration_reloads_total",
-			"Number of times that the coordinator noticed a change to its configuration file. The result is success if the coordinator applied the change, or failure if it kept the previous configuration.",
+			"Changes of the configuration file. The result is success if the change was applied, and otherwise failure.",
 			"result"),
 		successful: d.gauge("configuration_last_reload_successful",
 			"1 if the coordinator is using the current content of its configuration file. 0 if it rejected that content."),

@@ -41,17 +41,14 @@ const (
 	EventTermEnded = "TermEnded"
 	// EventTermContinued: the coordinator withdrew its request that the leader step down.
 	EventTermContinued = "TermContinued"
-	// EventLeaseRevoked: the coordinator took the Lease away from the leader, because this leader does not support requests to
-	// step down.
+	// EventLeaseRevoked: the coordinator took the Lease away from a leader that cannot be asked to step down.
 	EventLeaseRevoked = "LeaseRevoked"
-	// EventLeaseRestored: another client deleted or overwrote the Lease while its leader was still running, and the coordinator
-	// restored the Lease.
+	// EventLeaseRestored: the coordinator restored a running leader's Lease, which another client had deleted or overwritten.
 	EventLeaseRestored = "LeaseRestored"
-	// EventLeaseOffered: the candidates ask for a strategy that a third party's coordinator implements. lease-coordinator wrote
-	// the strategy's name to the Lease, so that the other coordinator can elect the leader.
+	// EventLeaseOffered: the coordinator wrote the candidates' strategy to the Lease, for a third party's coordinator that implements it.
 	EventLeaseOffered = "LeaseOffered"
-	// EventLeaseSteered: the coordinator updated the Lease of an adopted (unmodified) controller. It changed the list of Pods that
-	// may lead next, recorded a new leader, removed a leader that had stopped, or ended the adoption.
+	// EventLeaseSteered: the coordinator changed which adopted Pods may lead next, recorded a new leader, removed a stopped one, or
+	// ended the adoption.
 	EventLeaseSteered = "LeaseSteered"
 	// EventDrainsUpdated: the coordinator drained a node whose kube-apiserver or guard Pod announced its stop, or ended such a drain.
 	EventDrainsUpdated = "DrainsUpdated"
@@ -60,16 +57,14 @@ const (
 	// EventStrategyFailed: a custom strategy can rank none of the live candidates, or none of the oldest version. A healthy leader stays,
 	// and the next strategy in order of precedence fills a vacancy. The note has the expression and its error.
 	EventStrategyFailed = "StrategyFailed"
-	// EventRequestOver: an operator's request to move leadership has been carried out, or the period for which the requested
-	// leader was kept in place has ended.
+	// EventRequestOver: an operator's request to move leadership has been carried out, or its hold has ended.
 	EventRequestOver = "RequestOver"
 	// EventRequestLapsed: an operator's request to move leadership expired before it could be carried out.
 	EventRequestLapsed = "RequestLapsed"
 	// EventRequestRefused: the coordinator removed an operator's request to move leadership, because the request cannot be carried
 	// out.
 	EventRequestRefused = "RequestRefused"
-	// EventCandidateHeldOff: a better candidate has to wait, and the current leader stays. Either the better candidate failed
-	// recently, or an administrator has chosen the current leader with a hand-off.
+	// EventCandidateHeldOff: a better candidate has to wait, because it failed recently or a hand-off holds the leader in place.
 	EventCandidateHeldOff = "CandidateHeldOff"
 	// EventTermLost: a leader has lost its term unexpectedly, or a failover had to wait for the Lease to expire. The event says why.
 	EventTermLost = "TermLost"
@@ -96,8 +91,7 @@ const (
 
 // Reasons of events on the coordinator's own lock; see also configuration.go.
 const (
-	// EventServerChanged: the API server's support for coordinated leader election has changed, or is incomplete. The event says
-	// which LeaseCandidate APIs the server serves, and whether the server stores spec.strategy and spec.preferredHolder.
+	// EventServerChanged: the API server's support for LeaseCandidates, spec.strategy or spec.preferredHolder has changed, or is incomplete.
 	EventServerChanged = "ServerChanged"
 	// EventServerRestored: the API server's resourceVersions are lower than before, as happens when etcd is restored from a
 	// backup.

@@ -106,7 +106,7 @@ func newLeaseMetric(name, help string, labels []string, series func(*leaseSample
 
 var leaseMetrics = []leaseMetric{
 	newLeaseMetric("lease_led",
-		"1 while the lease has a leader, otherwise 0. A newly appointed candidate counts as the leader only after it has renewed the Lease. The series is absent while the lease is idle.",
+		"1 while the lease has a leader, otherwise 0. An appointed candidate counts only after it has renewed the Lease. The series is absent while the lease is idle.",
 		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			if s.verdict != leadership.Idle {
 				emit(oneIf(s.isLed), seriesLabels{})
@@ -125,7 +125,7 @@ var leaseMetrics = []leaseMetric{
 			emit(s.sinceRenewal.Seconds(), seriesLabels{})
 		}),
 	newLeaseMetric("lease_candidates",
-		"Number of candidates for the lease in each state. The states are Alive (heard from recently), Registered (not pinged for a while), Waiting (pinged, and may still answer), Suspect (did not answer a ping) and Inadmissible (not allowed to lead). While the lease has a leader, another operator's Pods that the selector matches are not counted.",
+		"Number of candidates for the lease in each state. The states are Alive, Registered, Waiting, Suspect and Inadmissible. While the lease has a leader, another operator's Pods that the selector matches are not counted.",
 		[]string{"state"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			for i, state := range states {
 				emit(float64(s.candidates[i]), seriesLabels{string(state)})
@@ -165,14 +165,14 @@ var leaseMetrics = []leaseMetric{
 			}
 		}),
 	newLeaseMetric("lease_endless_priority_age_seconds",
-		"How long a candidate has had a priority that never expires, because the annotation priority-until is not set. Such a priority overrides the strategy's ranking until an operator removes it.",
+		"How long a candidate has had a priority that never expires, because the annotation priority-until is not set.",
 		[]string{"candidate"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			for candidate, age := range s.priorities {
 				emit(age.Seconds(), seriesLabels{candidate})
 			}
 		}),
 	newLeaseMetric("lease_unknown_strategy",
-		"Always 1. The labels name a candidate that asks for an unknown strategy, while other candidates ask for a known strategy. The cause is most likely a typo.",
+		"Always 1. The labels name a candidate that, unlike others, asks for an unknown strategy, probably by a typo.",
 		[]string{"candidate", "strategy"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			for candidate, strategy := range s.unknownStrategies {
 				emit(1, seriesLabels{candidate, strategy})

@@ -62,9 +62,7 @@ type CoordinatorConfiguration struct {
 	// candidates ask for. Default: none. Live.
 	Strategy string `json:"strategy,omitempty"`
 
-	// leaseStrategies sets strategies for certain leases, whatever their candidates ask for. If several entries match a lease,
-	// the most specific counts: first one with the lease's name rather than a pattern, then one with the namespace's name
-	// rather than a pattern, and a pattern rather than none, then the one with more literal characters, then the later one.
+	// leaseStrategies sets strategies for certain leases, whatever their candidates ask for. If several entries match a lease, the most specific counts.
 	// Default none. Live.
 	LeaseStrategies []LeaseStrategy `json:"leaseStrategies,omitempty"`
 

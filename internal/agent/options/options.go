@@ -56,7 +56,7 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	fs, c := o.set, &o.config
 	fs.StringVar(&o.election, "election", "", "The Lease that the replicas compete for, as `[NAMESPACE/]NAME`. Required. Default namespace: the Pod's namespace, or else the namespace of the kubeconfig's context.")
 	fs.StringVar(&o.electionNamespace, "election-namespace", "", "Namespace of the Lease, if --election does not include one.")
-	fs.StringVar(&c.Identity, "id", "", "Name of this candidate, which must be unique among the replicas. Default: $POD_NAME, or else the hostname with a random suffix.")
+	fs.StringVar(&c.Identity, "id", "", "Unique name of this candidate. Default: $POD_NAME, or else the hostname with a random suffix.")
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "Path to a kubeconfig `file`. Default: the Pod's service account, or else what kubectl would use.")
 
 	fs.StringVar(&c.BinaryVersion, "binary-version", "", "Version of your program, such as 1.2.3. The coordinator can rank the replicas by their versions. Default: "+Unversioned+", which counts as older than any release.")

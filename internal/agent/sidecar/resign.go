@@ -67,7 +67,7 @@ moves to another Pod only after your program has exited.`,
 	fs := command.Flags()
 	fs.StringVar(&address, "http", defaultAddress, "The `address` of the sidecar.")
 	fs.StringVar(&socket, "socket", "", "The `path` of the sidecar's Unix socket, to use instead of its address.")
-	fs.DurationVar(&wait, "wait-timeout", 30*time.Second, "How long to wait for the lease to move. If this time passes, the command exits with code 124, but the sidecar still gives up the lease.")
+	fs.DurationVar(&wait, "wait-timeout", 30*time.Second, "How long to wait for the lease to move. The command then exits with 124, but the sidecar still gives up the lease.")
 	fs.DurationVar(&pause, "for", standAside, "How long the Pod stays out of the election. Choose a time that is longer than the Pod's shutdown.")
 	return command
 }

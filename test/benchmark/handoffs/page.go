@@ -205,7 +205,7 @@ All figures on this page are of commit %s, from one run of `+"`%s`"+`.
 The first five columns and the column "adopted" use this project's coordinator. In the columns "with Pods" and "adopted", it is installed
 with config/pods, the Pods are a Deployment's, and an imitated kubelet reports each exit within a second. "Gate on" and "gate off" refer to kube-apiserver's
 feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one inside kube-apiserver. A cell is empty if the scenario does
-not apply. For example, plain election does not rank its candidates, so it has no "better candidate".
+not apply.
 
 A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so
 %s gives the row "exit" %d samples for each of the two. The other rows have few, and a difference of up to 4 s between those two columns can be luck.
@@ -221,8 +221,8 @@ leader's work to the start of the next leader's work.
 | better candidate | A candidate with an older version starts, and replaces the leader. "Until it leads" is measured from the start of that candidate |
 | exit | The leader gets SIGTERM and releases its lease. This row and the node-by-node restarts use a lease on which no leader has died |
 | exit, after one without release | The same, more than 15 s after the leader before has exited without a release, and has not been restarted. Unless that exit was reported, the process may only be paused, so the coordinator [doubts every release](../contributing/rules.md#rule-18) until its LeaseCandidate is gone |
-| exit, soon after a crash | The leader gets SIGTERM and releases its lease, only 6 to 10 s after it took over from a crashed leader. Unless the crash was reported, the former leader may have written that release if it uses client-go. So this project's coordinator first gives the leader two renewal intervals to renew |
-| crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. The page on performance has [the figures with real kubelets](performance.md#failover) |
+| exit, soon after a crash | The same, only 6 to 10 s after the leader took over from a crashed one. Unless the crash was reported, the former leader may have written that release if it uses client-go. So the leader first gets two renewal intervals to renew |
+| crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. See [the figures with real kubelets](performance.md#failover) |
 | node-by-node restart | The replicas are replaced one by one, oldest first, as when nodes are restarted in turn. A Deployment does not keep that order. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
 | two leaders at once | How often two programs worked at the same time. The count covers all scenarios above |
 | two leaders after the Lease is deleted | The same count for one more scenario. Plain electors, adopted or not, run the same race to create the Lease, and [two lead](../concepts/protocol.md#overlaps) if a standby wins. So a difference between adopted and plain election is luck |

@@ -55,9 +55,7 @@ const underTheLock = `
 ## Who does the work of the coordinator in kube-apiserver
 
 When the feature gate ` + "`CoordinatedLeaderElection`" + ` is on, kube-apiserver runs a built-in coordinator. That coordinator is active in
-the kube-apiserver that holds the Lease ` + "`kube-system/leader-election-controller`" + `. The table lists all of the built-in
-coordinator's tasks, taken from ` + "`pkg/controlplane/controller/leaderelection`" + ` in Kubernetes' source code. The table also shows who
-does each task once lease-coordinator is installed. While no kube-apiserver holds that Lease, lease-coordinator does all of the
+the kube-apiserver that holds the Lease ` + "`kube-system/leader-election-controller`" + `. The table says who does each of its tasks, taken from ` + "`pkg/controlplane/controller/leaderelection`" + ` in Kubernetes' source code. While no kube-apiserver holds that Lease, lease-coordinator does all of the
 tasks, even with ` + "`--in-tree=yield`" + `.
 
 | task | gate on, ` + "`--in-tree=yield`" + ` | gate on, ` + "`--in-tree=replace`" + ` | gate off |

@@ -28,13 +28,13 @@ import (
 var (
 	adoptedOnlyObserved = &Outcome{
 		ID: "adopted-only-observed", Severity: Warning,
-		When:   "The coordinator cannot influence which Pod leads an adopted (unmodified) controller. The finding gives the cause.",
+		When:   "The coordinator cannot influence which Pod leads.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
 		Remedy: "Remove the cause that the finding gives. `kubectl lease-coordinator explain NAMESPACE/NAME` has the details. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
-		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
+		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Its holder names only a node, its owner is not the holder's workload, or it is named after the holder's Pod or node. The check is skipped if the policy names a container.",
 		Impact: "If the holder does not run in that Pod, the Pod's exit just as the holder is cut off can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
@@ -58,14 +58,14 @@ var (
 	}
 	adoptedNoFastFailover = &Outcome{
 		ID: "adopted-no-fast-failover", Severity: Note,
-		When:   "If the leader of an adopted (unmodified) controller crashes, the coordinator will not be able to detect the crash from the Pod's status.",
+		When:   "The Pod's status would not prove a crash of an adopted leader.",
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
 		Remedy: "See " + manual + "tasks/adopt.md#fast-failover.",
 	}
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease?", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect? If standing adoption is on, does it work?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, adopterFailing}, needs: electionsAnd(PartWorkloads, PartAdopters), run: checkLeasePolicies},
 }
 

@@ -41,7 +41,7 @@ var (
 
 	podAbsent = &Outcome{
 		ID: "pod-not-competing", Severity: Note,
-		When:   "A Pod of an adopted (unmodified) controller is running, but does not seem to take part in leader election.",
+		When:   "An adopted Pod is running, but does not seem to take part in the election.",
 		Impact: "The coordinator never makes a leader step down in favour of this Pod.",
 		Remedy: "If the Pod should take part, read its log and restart it. Otherwise change the lease's Pod selector so that it excludes this Pod.",
 	}
@@ -61,13 +61,13 @@ var (
 
 	priorityOver = &Outcome{
 		ID: "priority-over", Severity: Warning,
-		When:   "A candidate's priority has expired: the time in its annotation lease-coordinator.dev/priority-until has passed.",
+		When:   "A candidate's priority has expired.",
 		Impact: "The priority no longer applies, although the annotation is still there.",
 		Remedy: "Remove it: `kubectl lease-coordinator priority NAMESPACE/NAME --clear`.",
 	}
 	priorityLasting = &Outcome{
 		ID: "priority-lasting", Severity: Note,
-		When:   "A candidate's priority (the annotation lease-coordinator.dev/priority) was set more than a day ago, and has no expiry time.",
+		When:   "A candidate's priority was set more than a day ago, and has no expiry time.",
 		Impact: "The priority overrides the strategy's ranking of the candidates until you remove it.",
 		Remedy: "If you no longer need the priority, remove it: `kubectl lease-coordinator priority NAMESPACE/NAME --clear`.",
 	}
@@ -81,8 +81,8 @@ var (
 )
 
 var candidateChecks = []Check{
-	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, podAbsent}, needs: elections, run: checkSilent},
-	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, needs: elections, run: checkClocks},
+	{ID: "candidates", Question: "Do candidates answer the coordinator's pings, and do all adopted Pods compete?", Outcomes: []*Outcome{candidateSilent, podAbsent}, needs: elections, run: checkSilent},
+	{ID: "clocks", Question: "Do the clocks agree?", Outcomes: []*Outcome{clockCandidate, clockLocal}, needs: elections, run: checkClocks},
 	{ID: "priorities", Question: "Has an operator forgotten a priority?", Outcomes: []*Outcome{priorityOver, priorityLasting}, needs: elections, run: eachCandidate((*examination).checkPriority)},
 	{ID: "candidate-annotations", Question: "Are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateAnnotation}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
 }

@@ -46,7 +46,7 @@ var (
 )
 
 var certificateChecks = []Check{
-	{ID: "certificates", Question: "Is the client certificate of any coordinator about to expire? Each coordinator that has one, active or not, says so in events on its lock. An expired certificate cannot record events, so doctor also looks for static Pods that are not ready.", Outcomes: []*Outcome{certificateExpiring, certificateExpired, staticPodUnready}, needs: parts(PartSettings, PartPods, PartEvents, PartLocks), run: checkCertificates},
+	{ID: "certificates", Question: "Is the client certificate of any coordinator about to expire? An expired one may show only as a static Pod that is not ready.", Outcomes: []*Outcome{certificateExpiring, certificateExpired, staticPodUnready}, needs: parts(PartSettings, PartPods, PartEvents, PartLocks), run: checkCertificates},
 }
 
 const (

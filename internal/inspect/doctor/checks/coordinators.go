@@ -31,13 +31,13 @@ import (
 var (
 	inTreeYield = &Outcome{
 		ID: "in-tree-yield", Severity: Note,
-		When:   "kube-apiserver's built-in coordinator is active, and lease-coordinator leaves some leases to it.",
+		When:   "It is active, and lease-coordinator leaves some leases to it.",
 		Impact: "kube-apiserver coordinates a lease if the candidates use Kubernetes' own LeaseCandidate API and ask for the strategy OldestEmulationVersion. For those leases, a planned change of leader takes 15 to 20 s. lease-coordinator coordinates the other leases.",
 		Remedy: "None needed. To let lease-coordinator coordinate all leases, start it with `--in-tree=replace` (Helm value `config.inTree=replace`).",
 	}
 	inTreeNotReplaced = &Outcome{
 		ID: "in-tree-not-replaced", Severity: Warning,
-		When:   "lease-coordinator is configured to replace kube-apiserver's built-in coordinator, but the built-in coordinator is active. It takes over when all replicas of lease-coordinator are down.",
+		When:   "The built-in coordinator is active despite `--in-tree=replace`, as when all replicas of lease-coordinator are down.",
 		Impact: "lease-coordinator is not active, and kube-apiserver's coordinator has taken over. It elects leaders by OldestEmulationVersion only. Other strategies, fast failover, moves off cordoned nodes, hand-offs, drains and pauses have stopped. Two replicas can lead at once if the nodes' clocks differ.",
 		Remedy: "Start one replica of lease-coordinator with `--in-tree=replace`; it takes over by itself. A static Pod needs its manifest in /etc/kubernetes/manifests. If a replica is running, its log and its endpoint /readyz/coordinating say why it is not active.",
 	}
@@ -80,13 +80,13 @@ var (
 	}
 	coordinatorForeign = &Outcome{
 		ID: "coordinator-foreign", Severity: Error,
-		When:   "An unrelated program holds the Lease that the coordinator's replicas use for their own leader election.",
+		When:   "An unrelated program holds the coordinator's lock.",
 		Impact: "No replica of the coordinator can become active while that program holds the Lease.",
 		Remedy: "Make either the coordinator or that program use a different Lease. For the coordinator, set `--leader-elect-resource-name`.",
 	}
 	coordinatorsSeveral = &Outcome{
 		ID: "coordinators-several", Severity: Warning,
-		When:   "Several coordinators are active at once, because they use different Leases for their own leader election.",
+		When:   "Several coordinators are active at once, because they use different locks.",
 		Impact: "If their namespaces overlap, they coordinate the same leases, possibly with different settings.",
 		Remedy: "If coordinators handle the same leases, give them the same values of `--leader-elect-resource-namespace`, `--leader-elect-resource-name` and `--in-tree`.",
 	}
@@ -113,10 +113,10 @@ var (
 )
 
 var coordinatorChecks = []Check{
-	{ID: "in-tree", Question: "Is the in-tree coordinator, which is built into kube-apiserver, active? An active in-tree coordinator keeps renewing its lock, the Lease kube-system/leader-election-controller. doctor waits for one such renewal. The flag `--watch` limits the wait.", Outcomes: []*Outcome{inTreeYield, inTreeNotReplaced, inTreeSilent, inTreeElsewhere}, needs: needsOfInTree, run: checkInTree},
-	{ID: "coordinator", Question: "Is a replica of lease-coordinator active? The replicas elect the active replica through a Lease, called their lock. doctor waits for one renewal of that Lease. The flag `--watch` limits the wait.", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, coordinatorNotPermitted, coordinatorCrashing, standbyCrashing, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart}, needs: needsOfCoordinator, run: checkCoordinator},
+	{ID: "in-tree", Question: "Does kube-apiserver's built-in coordinator renew its lock, the Lease kube-system/leader-election-controller?", Outcomes: []*Outcome{inTreeYield, inTreeNotReplaced, inTreeSilent, inTreeElsewhere}, needs: needsOfInTree, run: checkInTree},
+	{ID: "coordinator", Question: "Does a replica of lease-coordinator renew its lock, the Lease of the replicas' own election?", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, coordinatorNotPermitted, coordinatorCrashing, standbyCrashing, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart}, needs: needsOfCoordinator, run: checkCoordinator},
 	{ID: "coordinators", Question: "Is only one coordinator active?", Outcomes: []*Outcome{coordinatorsSeveral}, needs: parts(PartLeases), run: checkCoordinators},
-	{ID: "coordinator-version", Question: "Do all coordinators run the same version? doctor compares the images of the Pods that have the label app.kubernetes.io/name=lease-coordinator.", Outcomes: []*Outcome{versionSkew}, needs: parts(PartPods), run: checkVersions},
+	{ID: "coordinator-version", Question: "Do all coordinators run the same version?", Outcomes: []*Outcome{versionSkew}, needs: parts(PartPods), run: checkVersions},
 	{ID: "policy", Question: "Does an admission policy check who may become a candidate for which lease?", Outcomes: []*Outcome{policyNone, policyUnbound}, needs: parts(PartPolicies), run: checkPolicy},
 }
 

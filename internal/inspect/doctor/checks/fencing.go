@@ -39,7 +39,7 @@ var fencingUnmatched = &Outcome{
 }
 
 var fencingChecks = []Check{
-	{ID: "fencing", Question: "A fencing policy is an admission policy that rejects writes from former leaders (docs/tasks/fencing.md). Does each fencing policy refer to a Lease and to resources that exist, and does it recognize the current leader?", Outcomes: []*Outcome{fencingLeaseMissing, fencingUnmatched, fencingLockout}, needs: parts(PartPolicies, PartLeases), run: checkFencing},
+	{ID: "fencing", Question: "Does each fencing policy refer to a Lease and to resources that exist, and does it recognize the current leader?", Outcomes: []*Outcome{fencingLeaseMissing, fencingUnmatched, fencingLockout}, needs: parts(PartPolicies, PartLeases), run: checkFencing},
 }
 
 func checkFencing(x *examination, f *findings) {

@@ -33,13 +33,13 @@ const unguardedImpact = "When the machine is removed, a leader on it may lose it
 var (
 	guardIgnored = &Outcome{
 		ID: "guard-ignored", Severity: Warning,
-		When:   "A guard is installed, but the coordinator does not watch Pods, ignores cordons, or does not coordinate the lease of kube-controller-manager or kube-scheduler. Or the guard is in the coordinator's namespace instead of `kube-system`.",
+		When:   "The coordinator does not watch Pods, ignores cordons, or does not coordinate the lease of kube-controller-manager or kube-scheduler. Or the guard is in the coordinator's namespace instead of `kube-system`.",
 		Impact: "The guard makes drains longer, and moves no leader.",
 		Remedy: "Set it up as in " + manual + "tasks/replace-machines.md, or remove it.",
 	}
 	guardMissing = &Outcome{
 		ID: "guard-missing", Severity: Warning,
-		When:   "A guard is installed, but no guard Pod runs on a control-plane node that is not cordoned.",
+		When:   "No guard Pod runs on a control-plane node that is not cordoned.",
 		Impact: unguardedImpact,
 		Remedy: "None needed if an upgrade has just added this machine. Otherwise give the guard one replica for each control-plane node (Helm value `guard.replicas`), and see why a Pod does not start: `kubectl -n kube-system describe pods -l lease-coordinator.dev/guard`.",
 	}

@@ -29,13 +29,13 @@ import (
 var (
 	leaseNobody = &Outcome{
 		ID: "lease-no-live-candidate", Severity: Warning,
-		When:   "None of a lease's candidates can lead. A candidate cannot lead if its LeaseCandidate has expired, it does not answer pings, an operator has barred it, the strategy fails to rank it, or its Pod is not running.",
+		When:   "Each of a lease's candidates has expired, answers no ping, is barred, cannot be ranked, or has no running Pod.",
 		Impact: "If the leader stops, no successor can be appointed.",
 		Remedy: "See why each candidate cannot lead: `kubectl lease-coordinator explain NAMESPACE/NAME`. Start the candidates' processes. If a process is gone for good, delete its LeaseCandidate. If the Pods of an adopted lease have their election turned off, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	leaseVacant = &Outcome{
 		ID: "lease-vacant", Severity: Error,
-		When:   "A coordinated lease has had no leader for longer than an election takes, or every replica has failed or is in a crash loop. A lease is idle instead if no replica is left and no workload wants one. doctor looks for a Deployment, StatefulSet, DaemonSet or ReplicaSet by the selector of an adopted lease, by the names of the last Pods, and by the flag `--election`. The leases of kube-controller-manager and kube-scheduler are never idle.",
+		When:   "A coordinated lease has had no leader for longer than an election takes, or every replica has failed or is in a crash loop. It is idle instead if no replica is left, and no workload is found by its selector, its last Pods' names or the flag `--election`. The leases of kube-controller-manager and kube-scheduler are never idle.",
 		Impact: "No replica is doing the leader's work.",
 		Remedy: "Find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If an adopted workload no longer uses the Lease, as when its chart has turned the election off, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`. Any other Lease that is no longer used can be deleted; a command that has run with `--once` would then run again.",
 	}
@@ -47,7 +47,7 @@ var (
 	}
 	heldOff = &Outcome{
 		ID: "candidate-held-off", Severity: Warning,
-		When:   "A candidate ranks above the leader, but is on probation: it must wait because of a recent failure. The failure was a crash, a stop soon after becoming leader, or not starting to lead when chosen. A failure of an earlier process on the same node counts too.",
+		When:   "A better candidate is on probation, since it or an earlier process on its node has crashed, stopped soon after becoming leader, or not led when chosen.",
 		Impact: "The current leader stays until the time that doctor prints in this finding.",
 		Remedy: "Read the logs of the candidates that doctor names, and check how often they were restarted. Once the cause is fixed, clear the record of failures: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/record-`.",
 	}

@@ -46,13 +46,13 @@ var (
 
 	leaseExcluded = &Outcome{
 		ID: "lease-excluded", Severity: Warning,
-		When:   "Candidates compete for a Lease that the coordinator never manages. This applies to the Leases in kube-node-lease, and to the Leases that coordinators use for their own leader election.",
+		When:   "Candidates compete for a Lease that is never coordinated: one in kube-node-lease, or a coordinator's lock.",
 		Impact: "None of these candidates ever becomes the leader.",
 		Remedy: "Give the candidates a lease of their own.",
 	}
 	leaseNameInvalid = &Outcome{
 		ID: "lease-name-invalid", Severity: Error,
-		When:   "The candidates' spec.leaseName is not a valid name for a Lease. A name must be a lower-case DNS subdomain of at most 253 characters.",
+		When:   "The candidates' spec.leaseName is no lower-case DNS subdomain of at most 253 characters.",
 		Impact: "The API server refuses the Lease, so no candidate ever leads.",
 		Remedy: "Correct the lease's name in the candidates' configuration. Then delete their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n NAMESPACE delete RESOURCE NAMES`.",
 	}
@@ -90,7 +90,7 @@ var (
 
 	leaseShared = &Outcome{
 		ID: "lease-shared", Severity: Warning,
-		When:   "Two different workloads seem to compete for one lease. doctor tells workloads apart by the candidates' labels app.kubernetes.io/name and app.kubernetes.io/instance. If labels are missing, doctor compares the programs that created the LeaseCandidates, and the Deployment names within the Pods' names. For an adopted lease, it also compares the owner of the holder's Pod with the owners of the selected Pods.",
+		When:   "Two workloads seem to compete for one lease, by the candidates' labels app.kubernetes.io/name and app.kubernetes.io/instance, or else by their programs, Pod names or owners.",
 		Impact: "Only one of the two workloads has a leader. The other workload does no work for as long as both run.",
 		Remedy: "If both workloads use this Lease, give each its own lease name. If the lease is adopted, and one of them does not use it, narrow the selector instead. If they are two parts of one workload, give both the same labels app.kubernetes.io/name and app.kubernetes.io/instance.",
 	}
@@ -110,7 +110,7 @@ var (
 	}
 	timingShort = &Outcome{
 		ID: "timing-short", Severity: Warning,
-		When:   "The holder's lease duration is at most `--election-duration`, the time that candidates have to answer the coordinator's pings.",
+		When:   "The holder's lease duration is at most `--election-duration`.",
 		Impact: "The lease may expire while the coordinator is still waiting for candidates to answer. Failovers then take longer than necessary. Also, a single slow request can cost the leader its lease.",
 		Remedy: "Lengthen the candidates' lease duration (15 s is usual). Alternatively, shorten `--election-duration` (Helm value `config.election.electionDuration`), but keep it slightly above the time that the slowest candidate needs to answer.",
 	}
@@ -122,7 +122,7 @@ var (
 	}
 	timingTakeUp = &Outcome{
 		ID: "timing-take-up", Severity: Warning,
-		When:   "`--take-up-timeout`, the time that a newly chosen leader has for its first renewal, is less than a third of the lease duration.",
+		When:   "`--take-up-timeout` is less than a third of the lease duration.",
 		Impact: "A candidate that polls the Lease may notice too late that it was chosen. The coordinator then chooses another candidate.",
 		Remedy: "Remove `--take-up-timeout` (Helm value `config.election.takeUpTimeout`): the default follows the candidates' timings.",
 	}
@@ -139,10 +139,10 @@ var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, needs: elections, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, needs: elections, run: eachContest((*examination).checkName)},
 	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, heldOff, workloadsNotRead}, needs: electionsAnd(PartWorkloads), run: checkLeaders},
-	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, needs: elections, run: checkStrategies},
+	{ID: "strategies", Question: "Do a lease's candidates ask for one known strategy, and does an operator's choice take effect? An entry of `leaseStrategies` counts as a `--lease-strategy`.", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, needs: elections, run: checkStrategies},
 	{ID: "shared-leases", Question: "Do all candidates of a lease belong to the same workload?", Outcomes: []*Outcome{leaseShared}, needs: elections, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, needs: elections, run: eachContest((*examination).checkHolder)},
-	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, needs: elections, run: eachContest((*examination).checkTiming)},
+	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? No Lease states the renew deadline and the retry period.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, needs: elections, run: eachContest((*examination).checkTiming)},
 	{ID: "lease-annotations", Question: "Are the annotations of lease-coordinator.dev on Leases valid?", Outcomes: []*Outcome{leaseAnnotation}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
 }
 

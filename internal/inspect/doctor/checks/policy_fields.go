@@ -26,7 +26,7 @@ import (
 var (
 	policyStopsNotFollowed = &Outcome{
 		ID: "lease-policy-stops-not-followed", Severity: Warning,
-		When:   "A LeasePolicy sets followAnnouncedStops, but neither a kube-apiserver's shutdown nor a guard's eviction would move the leader of one of its leases. The finding gives the causes.",
+		When:   "A LeasePolicy sets followAnnouncedStops, but neither a kube-apiserver's shutdown nor a guard's eviction would move the leader of one of its leases.",
 		Impact: "The leader stays on a node that is about to stop, as with plain leader election.",
 		Remedy: "Set up a shutdown delay (" + manual + "tasks/upgrade-tools.md#kubeadm) or the guard (" + manual + "tasks/replace-machines.md), and remove the cause that the finding gives for it. Or remove the field.",
 	}

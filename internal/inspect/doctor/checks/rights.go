@@ -25,7 +25,7 @@ import (
 var (
 	rightsMissing = &Outcome{
 		ID: "rights-missing", Severity: Error,
-		When:   "The coordinator lacks a permission that it needs. doctor prints one row for each missing permission.",
+		When:   "The coordinator lacks a permission that it needs.",
 		Impact: "The coordinator keeps doing the work that does not need this permission. Its endpoint /readyz/coordinating reports the problem.",
 		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart (with Helm 4, add `--server-side=true --force-conflicts`), or apply its install.yaml. For static Pods, apply the roles as in " + manual + "tasks/feature-gates.md. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
 	}
@@ -44,7 +44,7 @@ var (
 )
 
 var rightsChecks = []Check{
-	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? doctor checks each permission with a SubjectAccessReview. If you may not create those reviews, doctor impersonates the coordinator instead.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, needs: needsOfRights, run: checkRights},
+	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? If you may not create SubjectAccessReviews, doctor impersonates the coordinator.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, needs: needsOfRights, run: checkRights},
 	{ID: "your-rights", Question: "Do you have the permissions that doctor needs?", Outcomes: []*Outcome{ownRights}, needs: parts(PartOwnRights), run: checkOwnRights},
 }
 

@@ -53,7 +53,7 @@ var (
 	}
 	routeForeignToken = &Outcome{
 		ID: "route-foreign-token", Severity: Warning,
-		When:   "An EndpointSlice has a fencing token (a number that grows with each new leader) that is higher than any this cluster has issued. This can happen after a restore from a backup.",
+		When:   "An EndpointSlice has a higher fencing token than this cluster has issued, as after a restore from a backup.",
 		Impact: "Traffic goes to an outdated address until a leader that uses this release of lease-coordinator rewrites the EndpointSlice.",
 		Remedy: "Run `kubectl -n NAMESPACE annotate endpointslice NAME " + v1alpha1.FencingTokenAnnotation + "-`.",
 	}
@@ -78,7 +78,7 @@ var (
 )
 
 var routingChecks = []Check{{
-	ID: "routing", Question: "If a Service is meant to send traffic only to the leader, does it do so? The command `candidate` sets up such routing with its flags `--service` and `--leader-label` (docs/tasks/route-traffic.md).",
+	ID: "routing", Question: "If a Service is meant to send traffic only to the leader, does it do so?",
 	Outcomes: []*Outcome{routeOtherEndpoints, routeSliceMissing, routeForeignToken, routePortMismatch, routeLabelOnStandby, routeNotRead}, needs: parts(PartRoutes, PartCandidates, PartLeases), run: checkRouting,
 }}
 

@@ -106,19 +106,19 @@ var (
 
 	crdNotEstablished = &Outcome{
 		ID: "crd-not-established", Severity: Error,
-		When:   "The CustomResourceDefinition of LeaseCandidate exists, but kube-apiserver does not serve it.",
+		When:   "The CRD exists, but kube-apiserver does not serve it.",
 		Impact: "Candidates that use this CRD cannot register.",
 		Remedy: "Read the CRD's conditions: `kubectl get crd NAME -o yaml`. If they report a name conflict with another CRD, remove the other CRD. The API server then starts to serve LeaseCandidates by itself.",
 	}
 	crdVersion = &Outcome{
 		ID: "crd-version", Severity: Error,
-		When:   "The installed CustomResourceDefinition does not serve the API version that this coordinator uses.",
+		When:   "The CRD does not serve the API version that this coordinator uses.",
 		Impact: "The coordinator does not see candidates that register through this CRD.",
 		Remedy: "Upgrade to this release's chart with the Helm value `crds.enabled=true`, or apply this release's install.yaml.",
 	}
 	crdDrift = &Outcome{
 		ID: "crd-drift", Severity: Warning,
-		When:   "The installed CustomResourceDefinition is not the one that this release ships.",
+		When:   "The CRD is not the one that this release ships.",
 		Impact: "Objects are not validated as this release expects, and fields may be dropped.",
 		Remedy: "Upgrade to this release's chart with the Helm value `crds.enabled=true`, or apply this release's install.yaml. If the installed CRD comes from a newer release, keep it, and run that release's doctor instead.",
 	}
@@ -127,9 +127,9 @@ var (
 var serverChecks = []Check{
 	// These two need no part, since each Answer says by itself what it lacks.
 	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow, writesFail}, needs: parts(), run: checkServer},
-	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateMixedOutcome}, needs: parts(), run: checkGate},
-	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate does the API server serve? There are two kinds: Kubernetes' own, in coordination.k8s.io, and this project's custom resource, in lease-coordinator.dev.", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, needs: parts(PartKinds), run: checkCandidateAPI},
-	{ID: "candidate-api-lifetime", Question: "Which Kubernetes release will remove the version of the LeaseCandidate API (coordination.k8s.io) that this cluster serves?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, needs: parts(PartKinds), run: checkLifetime},
+	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? doctor creates a Lease as a dry run.", Outcomes: []*Outcome{gateMixedOutcome}, needs: parts(), run: checkGate},
+	{ID: "candidate-api", Question: "Does the API server serve Kubernetes' own LeaseCandidates, or this project's?", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, needs: parts(PartKinds), run: checkCandidateAPI},
+	{ID: "candidate-api-lifetime", Question: "When will Kubernetes remove this cluster's version of its LeaseCandidate API?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, needs: parts(PartKinds), run: checkLifetime},
 	{ID: "crd", Question: "Is the LeaseCandidate CRD installed, and does it match this release?", Outcomes: []*Outcome{crdNotEstablished, crdVersion, crdDrift}, needs: parts(PartKinds, PartCRD), run: checkCRD},
 }
 

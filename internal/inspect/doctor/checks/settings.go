@@ -50,31 +50,31 @@ var (
 	}
 	strategyWithoutLease = &Outcome{
 		ID: "strategy-without-lease", Severity: Warning,
-		When:   "A `--lease-strategy`, or an entry of `leaseStrategies`, names a Lease that does not exist.",
+		When:   "A `--lease-strategy` names a Lease that does not exist.",
 		Impact: "It has no effect until such a Lease exists.",
 		Remedy: "Unless the controller has yet to start, compare the name with `kubectl get leases -A`, and correct or remove the setting.",
 	}
 	strategyPatternUnused = &Outcome{
 		ID: "strategy-pattern-unused", Severity: Note,
-		When:   "The pattern of a `--lease-strategy`, or of an entry of `leaseStrategies`, matches no Lease. Or it covers every Lease of its namespaces, as `team-*/*` does, and none of them is coordinated.",
+		When:   "The pattern of a `--lease-strategy` matches no Lease. Or it covers every Lease of its namespaces, as `team-*/*` does, and none of them is coordinated.",
 		Impact: "It has no effect until it matches a coordinated lease.",
 		Remedy: "None needed if such leases are still to come. Otherwise compare the pattern with `kubectl get leases -A`.",
 	}
 	strategyOutsideNamespaces = &Outcome{
 		ID: "strategy-outside-namespaces", Severity: Warning,
-		When:   "A `--lease-strategy`, or an entry of `leaseStrategies`, matches only leases outside the coordinator's namespaces.",
+		When:   "A `--lease-strategy` matches only leases outside the coordinator's namespaces.",
 		Impact: "It has no effect. No coordinator chooses the leader of this lease.",
 		Remedy: "Add NAMESPACE to `--namespaces` (Helm value `config.namespaces`), or remove the setting.",
 	}
 	strategyOfPlainElection = &Outcome{
 		ID: "strategy-of-plain-election", Severity: Warning,
-		When:   "A `--lease-strategy`, or an entry of `leaseStrategies`, matches only Leases that are not adopted and have no candidates.",
+		When:   "A `--lease-strategy` matches only Leases that are not adopted and have no candidates.",
 		Impact: "It has no effect. The replicas elect their leader themselves.",
 		Remedy: "Adopt the lease: `kubectl lease-coordinator adopt NAMESPACE/NAME`.",
 	}
 	strategyOverridden = &Outcome{
 		ID: "strategy-overridden", Severity: Note,
-		When:   "For every lease that a `--lease-strategy` or an entry of `leaseStrategies` matches, another one takes precedence.",
+		When:   "For every lease that a `--lease-strategy` matches, another one takes precedence.",
 		Impact: "It has no effect.",
 		Remedy: "Remove one of them. " + manual + "reference/configuration.md#precedence has the order.",
 	}

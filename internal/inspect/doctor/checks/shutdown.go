@@ -31,26 +31,26 @@ const shutdownDelayRemedy = "Give kube-apiserver SUBJECT (" + manual + "tasks/up
 var (
 	shutdownDelayMissing = &Outcome{
 		ID: "shutdown-delay-missing", Severity: Warning,
-		When:   "The coordinator runs with `--drain-on-apiserver-shutdown`, and a kube-apiserver has no shutdown delay.",
+		When:   "A kube-apiserver has no shutdown delay.",
 		Impact: "This kube-apiserver stops without warning. A leader on its node then loses its lease, as with plain leader election.",
 		Remedy: shutdownDelayRemedy,
 	}
 	shutdownDelayShort = &Outcome{
 		ID: "shutdown-delay-short", Severity: Warning,
-		When:   "The coordinator runs with `--drain-on-apiserver-shutdown`, and a kube-apiserver's shutdown delay, or its Pod's grace period, is too short for the renew deadline of kube-controller-manager or kube-scheduler.",
+		When:   "A kube-apiserver's shutdown delay, or its Pod's grace period, is too short for the renew deadline of kube-controller-manager or kube-scheduler.",
 		Impact: "A leader on its node may be unable to step down in time, and is then not moved. As with plain leader election, it loses its lease unless this kube-apiserver is back within the renew deadline.",
 		Remedy: shutdownDelayRemedy + " Or shorten the component's `--leader-elect-renew-deadline`.",
 	}
 	shutdownNodeUnknown = &Outcome{
 		ID: "shutdown-node-unknown", Severity: Warning,
-		When:   "The coordinator runs with `--drain-on-apiserver-shutdown`, and no single Node or kube-apiserver Pod has the address that a kube-apiserver advertises.",
+		When:   "No single Node or kube-apiserver Pod has the address that a kube-apiserver advertises.",
 		Impact: "No leader is moved when this kube-apiserver announces its stop.",
 		Remedy: "Give each kube-apiserver an address of its own node in `--advertise-address`, and not a virtual IP. If it does not run as a static Pod, that must be an address in the Node's status.",
 	}
 )
 
 var shutdownChecks = []Check{{
-	ID: "shutdown-delay", Question: "With `--drain-on-apiserver-shutdown`, does each kube-apiserver announce its stop early enough, and is its node known? doctor reads the flags of the control plane's Pods.",
+	ID: "shutdown-delay", Question: "With `--drain-on-apiserver-shutdown`, does each kube-apiserver announce its stop early enough, and is its node known?",
 	Outcomes: []*Outcome{shutdownDelayMissing, shutdownDelayShort, shutdownNodeUnknown}, needs: parts(PartSettings, PartPods, PartControlPlane), run: checkShutdownDelay,
 }}
 

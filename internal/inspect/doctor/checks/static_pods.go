@@ -31,7 +31,7 @@ const newNodePage = manual + "tasks/static-pod.md#adding-or-replacing-a-node"
 var (
 	staticPodMissing = &Outcome{
 		ID: "static-pod-missing", Severity: Warning,
-		When:   "The coordinator runs as static Pods, and a node that runs kube-apiserver has none. `kubeadm reset` deletes the manifest, and `kubeadm join` does not install it.",
+		When:   "A node that runs kube-apiserver has none. `kubeadm reset` deletes the manifest, and `kubeadm join` does not install it.",
 		Impact: "This node cannot take over coordination. Once the other nodes are down or replaced too, lease-coordinator no longer runs.",
 		Remedy: "Generate a kubeconfig on NAME, and copy the manifest from another control-plane node (" + newNodePage + ").",
 	}

@@ -55,8 +55,8 @@ var (
 
 var termChecks = []Check{
 	{ID: "placement", Question: "Does any leader run a newer version than its strategy allows? Is any leader on a drained node?", Outcomes: []*Outcome{leaderTooNew, leaderDrained}, needs: elections, run: checkPlacement},
-	{ID: "take-ups", Question: "When the coordinator appoints a candidate as leader, does that candidate start to renew the Lease? doctor finds the answer in the Leases' events, which Kubernetes keeps for an hour.", Outcomes: []*Outcome{candidateAbsent}, needs: electionsAnd(PartEvents), run: checkTakeUps},
-	{ID: "decisions", Question: "Does each lease have only one coordinator? doctor checks which coordinators have recorded events on each Lease.", Outcomes: []*Outcome{leaseContended}, needs: electionsAnd(PartEvents), run: checkDecisions},
+	{ID: "take-ups", Question: "By the last hour's events, do appointed candidates start to renew the Lease?", Outcomes: []*Outcome{candidateAbsent}, needs: electionsAnd(PartEvents), run: checkTakeUps},
+	{ID: "decisions", Question: "Does each lease have only one coordinator?", Outcomes: []*Outcome{leaseContended}, needs: electionsAnd(PartEvents), run: checkDecisions},
 }
 
 // unknownTerms returns why the recent past of leases is not known; "" if it is.

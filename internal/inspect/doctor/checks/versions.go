@@ -30,7 +30,7 @@ const missingVersionsRemedy = election.VersionRemedy + " If versions do not matt
 var (
 	adoptedVersionsNeeded = &Outcome{
 		ID: "adopted-versions-needed", Severity: Warning,
-		When:   "Pods of an adopted lease have no version, for example because their image has a commit as its tag, or only a digest. Either they belong to the control plane and their strategy ranks by version, or the strategy is OldestMinorVersion or NewestBinaryVersion.",
+		When:   "Pods of an adopted lease have no version. Either they belong to the control plane and their strategy ranks by version, or the strategy is OldestMinorVersion or NewestBinaryVersion.",
 		Impact: "Those Pods rank last, whatever they run. In an upgrade the wrong version may lead, and version skew is not noticed.",
 		Remedy: missingVersionsRemedy,
 	}

@@ -36,6 +36,9 @@ coordinator applies a change of a *live* field. The other fields need a *restart
 // takesEffect ends the comment of a field, or that of the field around it.
 var takesEffect = regexp.MustCompile(`\s+(Live|Restart)\.$`)
 
+// simpleDefault ends the comment of a field whose default is one value.
+var simpleDefault = regexp.MustCompile(`\. Default \S+\.$`)
+
 // configurationFields writes every field of the configuration file, with the flag of the same meaning.
 func configurationFields(w io.Writer) error {
 	s, err := readSource("api/config/v1alpha1/types.go")
@@ -68,7 +71,7 @@ func configurationFields(w io.Writer) error {
 		}
 		meaning := sentences(takesEffect.ReplaceAllString(f.doc.text, ""))
 		if hasFlag {
-			meaning = code("--" + set.flag)
+			meaning = code("--"+set.flag) + simpleDefault.FindString(meaning)
 		}
 		fmt.Fprintf(w, "| `%s` | %s | %s | %s |\n", f.path, f.kind, effect, meaning)
 	}

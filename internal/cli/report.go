@@ -36,7 +36,8 @@ func NewReport(streams Streams, cluster Cluster) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "report [LEASE]",
 		Short: "Add up the time without a leader, and compare it with plain election",
-		Long: `Count each lease's changes of leader by cause, and add up how long it had no leader. PLAIN estimates that time under plain leader election. Only a failover after a reported exit counts as a gain, and a hand-off counts as a cost,
+		Long: `Count each lease's changes of leader by cause, and add up how long it had no leader. PLAIN estimates that time under plain
+leader election. Only a failover after a reported exit counts as a gain, and a hand-off counts as a cost,
 unless kube-apiserver then stopped as announced. The times leave out idle time, and the changes that no coordinator saw,
 which UNKNOWN counts. In a dry run, ADOPTED estimates the time with adoption in force.
 

@@ -60,7 +60,7 @@ that path. Counters whose label values are known in advance start at 0. Duration
 
 A metric with the label ` + "`lease`" + ` has series for each lease that has candidates. Only the active coordinator serves
 the gauges among them, so a sum over all coordinators counts
-each lease once. The label ` + "`state`" + ` of a lease's candidates has one of [the candidates' states](kubectl.md#states).
+each lease once. The label ` + "`state`" + ` of a lease's candidates has one of [the candidates' states](kubectl.md#states-of-a-candidate).
 
 | metric | type | labels | meaning |
 |---|---|---|---|

@@ -41,7 +41,7 @@ var (
 	}
 	leaseMoved = &Outcome{
 		ID: "lease-moved", Severity: Warning,
-		When:   "An adopted lease has no leader, its last leader is gone, and one of its Pods holds a Lease that a later release has brought, as after a release that renames the Lease. No container of that Pod that may elect on the old Lease is failing.",
+		When:   "An adopted lease has no leader, its last leader is gone, and one of its Pods holds a Lease that a later release has brought, as after a release that renames the Lease. A failing container that may still elect on the old Lease rules this out.",
 		Impact: "If the controller has moved, it works, but this adoption no longer applies to it. If it needs both Leases, part of its work has stopped.",
 		Remedy: "If it has moved, run `kubectl lease-coordinator unadopt NAMESPACE/NAME` and `kubectl lease-coordinator adopt SUBJECT`. Otherwise read its log.",
 	}

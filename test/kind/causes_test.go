@@ -81,7 +81,7 @@ func explainsEnd(steps []record.Step, lease, node string, led v1alpha1.LeaseTerm
 	case v1alpha1.EndByCoordinator:
 		// The judge of the upgrade explains each such move.
 		return true
-	case v1alpha1.EndRolledOut, v1alpha1.EndAPIServerRestarted, v1alpha1.EndEtcdRestarted:
+	case v1alpha1.EndAheadOfServerStop, v1alpha1.EndRolledOut, v1alpha1.EndAPIServerRestarted, v1alpha1.EndEtcdRestarted:
 		return workedOn(steps, node, led.Ended.Time)
 	case v1alpha1.EndReleased:
 		// Only kube-scheduler releases its Lease when it is stopped.

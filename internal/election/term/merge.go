@@ -109,7 +109,9 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	}
 	// The coordinator that was active may have stored why the failover waited.
 	storedHasMoreDetail := t.EndReason == loss.Reason && loss.Unattended && (loss.Inferred || !EndedUnseen(*t))
-	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
+	// Only that coordinator has asked whether the kube-apiserver has stopped.
+	storedHasStop := t.EndReason == v1alpha1.EndAheadOfServerStop && loss.Reason == v1alpha1.EndByCoordinator
+	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail && !storedHasStop {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
 		t.EndUnseen = loss.Inferred && loss.Reason == v1alpha1.EndUnknown

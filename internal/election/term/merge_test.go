@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // store returns the stored terms of the subject with what the world's coordinator has seen.
@@ -150,6 +151,22 @@ func TestUnseenEnd(t *testing.T) {
 	} {
 		if EndedUnseen(seen) {
 			t.Errorf("the end of %+v counts as unseen", seen)
+		}
+	}
+}
+
+// In an upgrade, the drain of the last node evicts the active coordinator soon after the last hand-off.
+func TestFormerStandbyKeepsAStopThatItDidNotSee(t *testing.T) {
+	const acquired = protocol.Stamp(1_700_000_000_000_000)
+	stored := []v1alpha1.LeaseTerm{{Holder: "b"}, {Holder: "a", Acquired: acquired.MicroTime()}}
+	for _, step := range []struct{ seen, want string }{
+		{v1alpha1.EndByCoordinator, v1alpha1.EndByCoordinator},
+		{v1alpha1.EndAheadOfServerStop, v1alpha1.EndAheadOfServerStop},
+		{v1alpha1.EndByCoordinator, v1alpha1.EndAheadOfServerStop},
+	} {
+		stored = withLoss(stored, Loss{Holder: "a", Acquired: acquired, Since: acquired, Reason: step.seen, Message: step.seen})
+		if got := stored[1]; got.EndReason != step.want || got.EndMessage != step.want {
+			t.Errorf("after %s: %s (%s), want %s", step.seen, got.EndReason, got.EndMessage, step.want)
 		}
 	}
 }

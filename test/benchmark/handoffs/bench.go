@@ -67,8 +67,8 @@ const most = 2.0
 const (
 	defaultSwiftSamples = 20
 	defaultSlowSamples  = 5
-	// polledExitSamples is for the exit of a plain or adopted leader, whose time is mostly the chance of the standby's next poll.
-	polledExitSamples = 30
+	// polledSamples is for the exit and the crash of a plain or adopted leader, whose time is mostly the chance of the standby's next poll.
+	polledSamples = 30
 )
 
 // Bench puts all systems through the same scenarios, and prints one table.
@@ -198,7 +198,7 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 	var mu sync.Mutex
 	var errs []error
 	slots := make(chan struct{}, leasesPerCore*runtime.NumCPU())
-	for i := range max(b.swift, b.slow, polledExitSamples) {
+	for i := range max(b.swift, b.slow, polledSamples) {
 		for _, s := range systems {
 			for j, clean := range []bool{false, true} {
 				own := b.courseOf(s, i, clean, chosen)
@@ -244,12 +244,12 @@ func (b *bench) courseOf(s *system, i int, clean bool, chosen []scenario) []scen
 		// Ten processes for each lease of the library would saturate two cores.
 		return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
 	})
-	hasExit := slices.ContainsFunc(course, func(s scenario) bool { return s.name == released })
+	isPolled := func(s scenario) bool { return s.name == released || s.name == crash }
 	switch {
 	case i < samples:
 		return course
-	case s.plain && hasExit && !b.quick && i < polledExitSamples:
-		return slices.DeleteFunc(course, func(s scenario) bool { return s.name != first && s.name != released })
+	case s.plain && slices.ContainsFunc(course, isPolled) && !b.quick && i < polledSamples:
+		return slices.DeleteFunc(course, func(s scenario) bool { return s.name != first && !isPolled(s) })
 	}
 	return nil
 }

@@ -48,12 +48,12 @@ func TestIdle(t *testing.T) {
 func TestPolledExitsHaveMoreSamples(t *testing.T) {
 	b := &bench{swift: defaultSwiftSamples, slow: defaultSlowSamples}
 	for s, want := range map[*system]map[string]int{
-		{name: adopted, plain: true}: {released: polledExitSamples, crash: defaultSlowSamples, rolling3: defaultSlowSamples},
+		{name: adopted, plain: true}: {released: polledSamples, crash: polledSamples, rolling3: defaultSlowSamples},
 		{name: gateOn}:               {released: defaultSlowSamples, crash: defaultSlowSamples},
 		{name: library}:              {released: defaultSwiftSamples, rolling9: defaultSlowSamples},
 	} {
 		samples := map[string]int{}
-		for i := range 2 * polledExitSamples {
+		for i := range 2 * polledSamples {
 			for _, scenario := range slices.Concat(b.courseOf(s, i, false, scenarios), b.courseOf(s, i, true, scenarios)) {
 				samples[scenario.name]++
 			}

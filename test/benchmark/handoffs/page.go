@@ -208,7 +208,7 @@ feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one ins
 not apply.
 
 A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so
-%s gives the row "exit" %d samples for each of the two. The other rows have few, and a difference of up to 4 s between those two columns can be luck.
+%s gives both %d samples of "exit" and "crash". In other rows, a difference of up to 4 s between them can be luck.
 
 ## What the rows measure
 
@@ -233,7 +233,7 @@ A change of leader needs at least two writes and a watch event, which take %s. T
 these requests, because its leader already knows its successor when it stops. A unit test counts them. Each hand-off is paired with a sample of
 the bound that is taken just before it, and these are the median ratios:
 
-`, "`make bench`", polledExitSamples, r.noise())
+`, "`make bench`", polledSamples, r.noise())
 	for _, line := range r.toFloor() {
 		b.WriteString("- " + line + "\n")
 	}

@@ -221,7 +221,7 @@ func (f *Flags) addConnection(fs *pflag.FlagSet) {
 
 func (f *Flags) addLock(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.LeaderElect, "leader-elect", f.LeaderElect, "Elect one active replica of the coordinator, through a Lease that is called its lock. Turn this off only if you run a single replica.")
-	fs.StringVar(&f.LockNamespace, "leader-elect-resource-namespace", f.LockNamespace, "Namespace of the lock. With --in-tree=replace, the lock is kube-system/leader-election-controller instead.")
+	fs.StringVar(&f.LockNamespace, "leader-elect-resource-namespace", f.LockNamespace, "Namespace of the lock; in a Pod, the default is its own. With --in-tree=replace, the lock is kube-system/leader-election-controller instead.")
 	fs.StringVar(&f.LockName, "leader-elect-resource-name", f.LockName, "Name of the lock.")
 	fs.DurationVar(&f.LeaseDuration, "leader-elect-lease-duration", f.LeaseDuration, "How long the lock must go without a renewal before a standby takes over. Whole seconds, more than --leader-elect-renew-deadline.")
 	fs.DurationVar(&f.RenewDeadline, "leader-elect-renew-deadline", f.RenewDeadline, "How long the active coordinator keeps trying to renew the lock before it stops coordinating. Must exceed 1.2 times --leader-elect-retry-period.")

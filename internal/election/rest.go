@@ -44,11 +44,13 @@ type Rest struct {
 
 // RestAfter returns the rest that begins with a decision, if one does. s is the lease just after that decision.
 func RestAfter(s *Snapshot, d Decision) (_ Rest, begins bool) {
-	until, rests := RevisitIfRenewed(*s, longestRest)
-	r := Rest{until: until, adopted: s.Adoption != nil, window: d.Reservation.Window}
+	r := Rest{until: s.Now.Add(longestRest), adopted: s.Adoption != nil, window: d.Reservation.Window}
 	// Any other time shows that the decision waits for something else than the holder's next renewal.
-	awaitsRenewal := r.RevisitAt(s.Observed, s.Settings, s.Now).Equal(d.RevisitAt)
-	return r, rests && awaitsRenewal && standsAt(*s, d, until.Add(-1))
+	if !r.RevisitAt(s.Observed, s.Settings, s.Now).Equal(d.RevisitAt) {
+		return Rest{}, false
+	}
+	r.until, begins = RevisitIfRenewed(*s, longestRest)
+	return r, begins && !r.until.Before(d.RevisitAt) && standsAt(*s, d, r.until.Add(-1))
 }
 
 // standsAt reports whether a decision is still the same at a later time, if the holder renews until then. Not every rule that reads the

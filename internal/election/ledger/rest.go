@@ -56,15 +56,15 @@ func (l *Ledger) circumstancesOf(key types.NamespacedName, state *lease, mode Mo
 	return c
 }
 
-// restAfter returns the rest that begins with a decision; nil if none does. Only a decision reads the load, the announced stops, and what
-// other leases show about a recent loss.
+// restAfter returns the rest that begins with a decision; nil if none does. A lease gets none while it depends on the load, on announced
+// stops or on evidence about a past term, since only a decision reads those.
 func (l *Ledger) restAfter(attempt *Attempt, state *lease, mode Mode) *rest {
 	if !attempt.Rests() || attempt.Undecided || attempt.RevisitAt.IsZero() {
 		return nil
 	}
 	key, now := attempt.Key(), attempt.Snapshot.Now
 	stops := mode.Settings.StopsFor(key, attempt.Snapshot.Declared.Policy)
-	if l.spread[key] || stops.OnShutdown || stops.OnEviction || state.terms.HasOpenLoss(now) {
+	if l.spread[key] || stops.OnShutdown || stops.OnEviction || state.terms.HasOpenPastTerm(now) {
 		return nil
 	}
 	// The decision itself may have changed what the next one depends on.
@@ -75,8 +75,8 @@ func (l *Ledger) restAfter(attempt *Attempt, state *lease, mode Mode) *rest {
 	return &rest{begun, l.circumstancesOf(key, state, mode, now)}
 }
 
-// Rests reports whether the time that Reconcile has just returned for a lease may be passed to Postponed first.
-func (l *Ledger) Rests(key types.NamespacedName) bool { return l.of(key).rest != nil }
+// MayPostpone reports whether the time that Reconcile has just returned for a lease may be passed to Postponed first.
+func (l *Ledger) MayPostpone(key types.NamespacedName) bool { return l.of(key).rest != nil }
 
 // Postponed takes the place of a call of Reconcile that is due only because its time has come. If Reconcile would change nothing,
 // Postponed returns the same time as Reconcile, at a fraction of the cost. Otherwise it returns zero, and Reconcile must be called.

@@ -54,7 +54,7 @@ func TestWhatEndsARest(t *testing.T) {
 			f.SeeCandidate(f.candidate("b", "1.37.0"), true, f.clock)
 			f.leads("a")
 			mode := f.mode()
-			if f.Reconcile(leaseKey, mode, f.clock); !f.Rests(leaseKey) {
+			if f.Reconcile(leaseKey, mode, f.clock); !f.MayPostpone(leaseKey) {
 				t.Fatal("the lease is not at rest")
 			}
 			f.leads("a")

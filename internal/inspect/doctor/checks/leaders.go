@@ -35,7 +35,7 @@ var (
 	}
 	leaseVacant = &Outcome{
 		ID: "lease-vacant", Severity: Error,
-		When:   "A coordinated lease has had no leader for longer than an election takes, or every replica has failed or is in a crash loop. It is idle instead if no replica is left, and no workload is found by its selector, its last Pods' names or the flag `--election`. The leases of kube-controller-manager and kube-scheduler are never idle.",
+		When:   "A coordinated lease has had no leader for longer than an election takes, or every replica has failed or is in a crash loop. It is idle instead if no replica is left, and no workload wants one. The leases of kube-controller-manager and kube-scheduler are never idle.",
 		Impact: "No replica is doing the leader's work.",
 		Remedy: "Find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If an adopted workload no longer uses the Lease, as when its chart has turned the election off, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`. Any other Lease that is no longer used can be deleted; a command that has run with `--once` would then run again.",
 	}

@@ -52,7 +52,7 @@ var (
 	}
 	leaseNameInvalid = &Outcome{
 		ID: "lease-name-invalid", Severity: Error,
-		When:   "The candidates' spec.leaseName is no lower-case DNS subdomain of at most 253 characters.",
+		When:   "The candidates' spec.leaseName is not a lower-case DNS subdomain of at most 253 characters.",
 		Impact: "The API server refuses the Lease, so no candidate ever leads.",
 		Remedy: "Correct the lease's name in the candidates' configuration. Then delete their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n NAMESPACE delete RESOURCE NAMES`.",
 	}

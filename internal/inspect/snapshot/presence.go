@@ -25,6 +25,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -36,14 +37,49 @@ import (
 )
 
 // FetchLocks searches for the Leases that coordinators hold as their locks, as far as the user's permissions allow. It first tries the name
-// of expectedLock, which usually avoids listing all Leases.
+// of expectedLock, which usually avoids listing all Leases. If the only lock was just released, it waits a moment for a standby to take it.
 func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
+	c.searchLocks(ctx, api, expectedLock)
+	// The drain of a node may just have evicted the active coordinator.
+	for _, l := range slices.AppendSeq(slices.Clone(c.locks), maps.Values(c.leases)) {
+		if limit := takeOverWait(l, expectedLock, c.fetched); limit > 0 && c.NoCoordinator() {
+			c.awaitTakeOver(ctx, api, l, limit)
+			return
+		}
+	}
+}
+
+// takeOverTime is a little more than the longest poll of a standby coordinator with the default timings.
+const takeOverTime, takeOverPollPeriod = 5 * time.Second, 250 * time.Millisecond
+
+// takeOverWait returns how much longer a standby may need to take a lock that was just released; 0 for any other Lease.
+// A released lock has no holder and no settings, so only its name tells it from other Leases.
+func takeOverWait(l *coordinationv1.Lease, expectedLock types.NamespacedName, now time.Time) time.Duration {
+	isLock := l.Name == expectedLock.Name || l.Name == v1alpha1.InTreeLockName
+	if !isLock || protocol.HolderOf(l) != "" || l.Spec.RenewTime == nil {
+		return 0
+	}
+	return max(0, takeOverTime-now.Sub(l.Spec.RenewTime.Time).Abs())
+}
+
+// awaitTakeOver records the lock if a coordinator takes it within that time. Otherwise no coordinator is active.
+func (c *Cluster) awaitTakeOver(ctx context.Context, api coordinationv1client.LeasesGetter, released *coordinationv1.Lease, limit time.Duration) {
+	_ = wait.PollUntilContextTimeout(ctx, takeOverPollPeriod, limit, false, func(ctx context.Context) (isTaken bool, _ error) {
+		l, err := api.Leases(released.Namespace).Get(ctx, released.Name, metav1.GetOptions{})
+		if isTaken = err == nil && heldByCoordinator(l, c.fetched); isTaken {
+			c.locks = append(c.locks, l)
+		}
+		return isTaken, nil
+	})
+}
+
+func (c *Cluster) searchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
 	c.locksSearched = c.allLeases
 	if c.allLeases {
 		return
 	}
 	recordLock := func(l *coordinationv1.Lease) {
-		if heldByCoordinator(l, c.fetched) {
+		if heldByCoordinator(l, c.fetched) || takeOverWait(l, expectedLock, c.fetched) > 0 {
 			c.locks = append(c.locks, l)
 		}
 	}

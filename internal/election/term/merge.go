@@ -104,14 +104,15 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	}
 	terms = slices.Clone(terms)
 	t := &terms[i]
-	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !EndedUnseen(*t); storedHasEvidence {
+	storedHasEvidence := loss.Inferred && t.EndReason != "" && !EndedUnseen(*t)
+	// Only the active coordinator asks whether a kube-apiserver has stopped.
+	storedHasStop := t.EndReason == v1alpha1.EndAheadOfServerStop && loss.Reason == v1alpha1.EndByCoordinator && !loss.Resumed
+	if storedHasEvidence || storedHasStop {
 		return terms
 	}
 	// The coordinator that was active may have stored why the failover waited.
 	storedHasMoreDetail := t.EndReason == loss.Reason && loss.Unattended && (loss.Inferred || !EndedUnseen(*t))
-	// Only that coordinator has asked whether the kube-apiserver has stopped.
-	storedHasStop := t.EndReason == v1alpha1.EndAheadOfServerStop && loss.Reason == v1alpha1.EndByCoordinator
-	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail && !storedHasStop {
+	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
 		t.EndUnseen = loss.Inferred && loss.Reason == v1alpha1.EndUnknown

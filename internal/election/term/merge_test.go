@@ -164,7 +164,11 @@ func TestFormerStandbyKeepsAStopThatItDidNotSee(t *testing.T) {
 		{v1alpha1.EndAheadOfServerStop, v1alpha1.EndAheadOfServerStop},
 		{v1alpha1.EndByCoordinator, v1alpha1.EndAheadOfServerStop},
 	} {
-		stored = withLoss(stored, Loss{Holder: "a", Acquired: acquired, Since: acquired, Reason: step.seen, Message: step.seen})
+		// client-go is silent for its renew deadline before it releases the Lease.
+		stored = withLoss(stored, Loss{Holder: "a", Acquired: acquired, Since: acquired, Gap: 11 * time.Second, Reason: step.seen, Message: step.seen})
+		if gaps := Survived(stored[1]); len(gaps) > 0 {
+			t.Errorf("after %s, the term has survived its last silence: %v", step.seen, gaps)
+		}
 		if got := stored[1]; got.EndReason != step.want || got.EndMessage != step.want {
 			t.Errorf("after %s: %s (%s), want %s", step.seen, got.EndReason, got.EndMessage, step.want)
 		}

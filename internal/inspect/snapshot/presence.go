@@ -37,15 +37,19 @@ import (
 )
 
 // FetchLocks searches for the Leases that coordinators hold as their locks, as far as the user's permissions allow. It first tries the name
-// of expectedLock, which usually avoids listing all Leases. If the only lock was just released, it waits a moment for a standby to take it.
+// of expectedLock, which usually avoids listing all Leases. If no lock is held, it waits a moment for a standby to take one that was just released.
 func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
 	c.searchLocks(ctx, api, expectedLock)
 	// The drain of a node may just have evicted the active coordinator.
+	var released []*coordinationv1.Lease
+	var limit time.Duration
 	for _, l := range slices.AppendSeq(slices.Clone(c.locks), maps.Values(c.leases)) {
-		if limit := takeOverWait(l, expectedLock, c.fetched); limit > 0 && c.NoCoordinator() {
-			c.awaitTakeOver(ctx, api, l, limit)
-			return
+		if left := takeOverWait(l, expectedLock, c.fetched); left > 0 {
+			released, limit = append(released, l), max(limit, left)
 		}
+	}
+	if limit > 0 && c.NoCoordinator() {
+		c.awaitTakeOver(ctx, api, released, limit)
 	}
 }
 
@@ -62,14 +66,16 @@ func takeOverWait(l *coordinationv1.Lease, expectedLock types.NamespacedName, no
 	return max(0, takeOverTime-now.Sub(l.Spec.RenewTime.Time).Abs())
 }
 
-// awaitTakeOver records the lock if a coordinator takes it within that time. Otherwise no coordinator is active.
-func (c *Cluster) awaitTakeOver(ctx context.Context, api coordinationv1client.LeasesGetter, released *coordinationv1.Lease, limit time.Duration) {
+// awaitTakeOver records the first of the locks that a coordinator takes within the limit. Otherwise no coordinator is active.
+func (c *Cluster) awaitTakeOver(ctx context.Context, api coordinationv1client.LeasesGetter, released []*coordinationv1.Lease, limit time.Duration) {
 	_ = wait.PollUntilContextTimeout(ctx, takeOverPollPeriod, limit, false, func(ctx context.Context) (isTaken bool, _ error) {
-		l, err := api.Leases(released.Namespace).Get(ctx, released.Name, metav1.GetOptions{})
-		if isTaken = err == nil && heldByCoordinator(l, c.fetched); isTaken {
-			c.locks = append(c.locks, l)
+		for _, lock := range released {
+			if l, err := api.Leases(lock.Namespace).Get(ctx, lock.Name, metav1.GetOptions{}); err == nil && heldByCoordinator(l, c.fetched) {
+				c.locks = append(c.locks, l)
+				return true, nil
+			}
 		}
-		return isTaken, nil
+		return false, nil
 	})
 }
 

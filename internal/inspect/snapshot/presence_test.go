@@ -16,6 +16,7 @@ package snapshot
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// lockServer has one lock, which a standby takes some time after its release.
+// lockServer has two released locks. A standby takes the one named "lock" after some time, and nobody takes the other.
 type lockServer struct {
 	coordinationv1client.LeaseInterface
 	released, taken time.Time
@@ -36,20 +37,21 @@ type lockServer struct {
 
 func (s lockServer) Leases(string) coordinationv1client.LeaseInterface { return s }
 
-func (s lockServer) Get(context.Context, string, metav1.GetOptions) (*coordinationv1.Lease, error) {
+func (s lockServer) Get(_ context.Context, name string, _ metav1.GetOptions) (*coordinationv1.Lease, error) {
 	holder, renewed := "", s.released
-	if !time.Now().Before(s.taken) {
+	if name == "lock" && !time.Now().Before(s.taken) {
 		holder, renewed = v1alpha1.CoordinatorIdentityPrefix+"standby", s.taken
 	}
 	return &coordinationv1.Lease{
-		Namespace: "ns", Name: "lock",
+		Namespace: "ns", Name: name,
 		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)), RenewTime: new(metav1.NewMicroTime(renewed))},
 	}, nil
 }
 
 func (s lockServer) List(ctx context.Context, _ metav1.ListOptions) (*coordinationv1.LeaseList, error) {
-	lock, err := s.Get(ctx, "", metav1.GetOptions{})
-	return &coordinationv1.LeaseList{Items: []coordinationv1.Lease{*lock}}, err
+	other, otherErr := s.Get(ctx, v1alpha1.InTreeLockName, metav1.GetOptions{})
+	lock, err := s.Get(ctx, "lock", metav1.GetOptions{})
+	return &coordinationv1.LeaseList{Items: []coordinationv1.Lease{*other, *lock}}, errors.Join(otherErr, err)
 }
 
 func TestLockBetweenTwoCoordinators(t *testing.T) {
@@ -58,11 +60,11 @@ func TestLockBetweenTwoCoordinators(t *testing.T) {
 		released, taken, waits time.Duration
 		none                   bool
 	}{
-		"the standby has taken over":   {released: -2 * s, taken: -s},
-		"the standby is about to":      {released: -s, taken: 2 * s, waits: 2 * s},
-		"there is no standby":          {released: -s, taken: time.Hour, waits: 4 * s, none: true},
-		"the last one left before":     {released: -6 * s, taken: time.Hour, none: true},
-		"its clock was far ahead, too": {released: time.Minute, taken: time.Hour, none: true},
+		"the standby has taken over":         {released: -2 * s, taken: -s},
+		"the standby is about to":            {released: -s, taken: 2 * s, waits: 2 * s},
+		"there is no standby":                {released: -s, taken: time.Hour, waits: 4 * s, none: true},
+		"the last coordinator left long ago": {released: -6 * s, taken: time.Hour, none: true},
+		"the release is far in the future":   {released: time.Minute, taken: time.Hour, none: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -26,11 +26,18 @@ metadata:
 spec:
   restartPolicy: Never
   serviceAccountName: {{ include "lease-coordinator.serviceAccount" . | toJson }}
-  {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
+  {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" }}
   {{- with $value }}
   {{ $field }}: {{ toJson . }}
   {{- end }}
   {{- end }}
+  tolerations:
+  {{- range .Values.tolerations }}
+  - {{ toJson . }}
+  {{- end }}
+  {{- /* The API server would add these two, and the Pod would differ from its manifest. */}}
+  - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
+  - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}
   securityContext: {{ .Values.podSecurityContext | default dict | toJson }}
   containers:
   {{- /* A coordinator of single namespaces may read no other. */}}

@@ -15,6 +15,7 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,11 +26,13 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
@@ -83,12 +86,14 @@ func TestKubebuilderMovesOver(t *testing.T) {
 				t.Errorf("%s ended with %v", r.Identity, err)
 			}
 		}
-		registered := func(want int) {
-			a.eventually("the new replicas have registered", func() bool {
-				candidates, err := a.node.Candidates(a.ctx, a.ns, project.leaseName())
+		registered := func(want int) (candidates []coordinationv1beta1.LeaseCandidate) {
+			a.eventually(fmt.Sprintf("%d replicas are registered", want), func() bool {
+				var err error
+				candidates, err = a.node.Candidates(a.ctx, a.ns, project.leaseName())
 				a.must(err)
 				return len(candidates) == want
 			})
+			return candidates
 		}
 
 		old0 := firstToWork(start("old-0", plain))
@@ -117,7 +122,11 @@ func TestKubebuilderMovesOver(t *testing.T) {
 		}
 		stop(standby)
 		firstToWork(old2)
-		registered(0)
+		// The replica that exited for the hand-off expects a restart, so its LeaseCandidate stays. No coordinator waits for that one.
+		left := registered(1)[0]
+		if why := left.Annotations[v1alpha1.ResignationAnnotation]; why != string(protocol.Restarting) || left.Spec.RenewTime != nil {
+			t.Errorf("%s is left with the resignation %q and the renew time %v", left.Name, why, left.Spec.RenewTime)
+		}
 
 		a.alternated(replicas...)
 		for _, r := range replicas {

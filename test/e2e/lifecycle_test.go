@@ -17,6 +17,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -314,6 +315,21 @@ func (l *lifecycle) uninstall() {
 func (l *lifecycle) cleanUp() {
 	l.Helper()
 	begun := l.mark("the leases are cleaned up")
+	if code, said := l.node.Leasectl(l.ctx, "uninstall", "--yes"); code != 3 || !strings.Contains(said, "would be left without a coordinator") {
+		l.Fatalf("uninstall does not refuse to strand the replicas with the gate, and exits with %d:\n%s", code, said)
+	}
+	// The refusal names this way out. kube-apiserver's coordinator serves the leases with its own strategy, if it runs.
+	stranded := []string{l.newest}
+	if !l.gate {
+		stranded = slices.Concat(stranded, []string{l.oldest}, l.moved)
+	}
+	for _, lease := range stranded {
+		candidates, err := l.node.Candidates(l.ctx, l.ns, path.Base(lease))
+		l.must(err)
+		for _, c := range candidates {
+			l.must(l.cluster.Clientset().CoordinationV1beta1().LeaseCandidates(l.ns).Delete(l.ctx, c.Name, metav1.DeleteOptions{}))
+		}
+	}
 	l.cleansUpAfterProcesses()
 	l.stayed(begun)
 	for _, lease := range l.steady() {

@@ -20,4 +20,4 @@ description: Decides which replica of a component leads, and says why
 home: https://github.com/lease-coordinator/coordinator
 kubeVersion: '>=1.30.0-0'
 name: lease-coordinator
-version: 0.1.0+05e5efa522d4
+version: 0.1.0+b35413edb2b3

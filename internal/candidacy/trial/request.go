@@ -92,12 +92,15 @@ func (r request) after(wanted purpose, release Release, o Observation) request {
 }
 
 // noCoordinatorActs reports whether a request has gone unanswered for longer than a coordinator would take.
-func (e *evaluation) noCoordinatorActs() bool {
+func (e *evaluation) noCoordinatorActs() bool { return e.hasNoCoordinatorActedFor(0) }
+
+// hasNoCoordinatorActedFor reports whether noCoordinatorActs has held for that long.
+func (e *evaluation) hasNoCoordinatorActedFor(d time.Duration) bool {
 	patience := answerTime
 	if e.Coordinated {
 		patience = failoverTime
 	}
-	return !e.request.unansweredSince.IsZero() && e.Now.Sub(e.request.unansweredSince) >= patience
+	return !e.request.unansweredSince.IsZero() && e.Now.Sub(e.request.unansweredSince) >= patience+d
 }
 
 // wasRefused reports whether the coordinator has removed this replica's request without a hand-off, or the API server has denied it.
@@ -156,6 +159,11 @@ func (e *evaluation) requestChanges() protocol.Notes {
 // mustNameItself reports whether this standby tells the leader to yield to it, because no coordinator does. Otherwise a good release that
 // has failed once could never pass again, and a leader whose release has failed could never give way.
 func (e *evaluation) mustNameItself() bool {
-	nobodyAnswers := e.noCoordinatorActs() && e.Request.To != "" && !e.Paused
+	var delay time.Duration
+	if e.release.State == Failed && e.leadersRelease.State == Failed {
+		// A release that works goes first, or two failed ones would take turns. Its standbys see the request up to a poll later.
+		delay = standbyDelay
+	}
+	nobodyAnswers := e.hasNoCoordinatorActedFor(delay) && e.Request.To != "" && !e.Paused
 	return nobodyAnswers && (e.request.purpose == forTrial || e.canReplaceLeader())
 }

@@ -270,10 +270,14 @@ func (c *Candidate) annotations() map[string]string {
 	if lc := c.w.server.candidates[c.name]; lc != nil {
 		return lc.Annotations
 	}
-	if c.kubelet != nil && c.kubelet.reported != nil {
-		return c.kubelet.reported.Annotations
+	switch {
+	case c.kubelet == nil:
+		return nil
+	case c.kubelet.reported == nil:
+		// A process can acquire the lease before its Pod is reported.
+		return c.Annotations
 	}
-	return nil
+	return c.kubelet.reported.Annotations
 }
 
 func (c *Candidate) priority() uint64 {

@@ -269,6 +269,7 @@ func TestRegressionSeeds(t *testing.T) {
 		"a reboot hides a container that renewed once":                     {play, 3150018957},
 		"a plain standby misses a library's renewal in the same second":    {play, 2027010408824},
 		"a newcomer sees a deletion before it has seen a renewal":          {play, 2027010505448},
+		"two failed releases take turns, although a third one works":       {playRollout, 2027011008808},
 	} {
 		if r := run.play(run.seed, true, nil, func(o *Options) { o.Namesakes = true }); r.Violation != nil {
 			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)
@@ -294,6 +295,18 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 		},
 		"a false report of an exit makes the better Pod unready, so the leader stays": {
 			play, 2027010505153, `leader n2 stays although n1 ranks above it: the Pod of n1 is not ready`,
+		},
+		"a sidecar restarts after a failed hand-off, so its Pod has another": {
+			playDense, 2027011001571, `42\.\d+ .* revoke the lease of n2 in favour of n1`,
+		},
+		"a sidecar restarts during a hand-off that fails, so its Pod has another": {
+			playDense, 2027011001963, `113\.\d+ .* revoke the lease of n2 in favour of n1`,
+		},
+		"a better Pod acquires the lease before it is reported, so the intended one is not blamed": {
+			play, 2027011007914, `47\.\d+ .* revoke the lease of n4 in favour of n3`,
+		},
+		"the older candidate has resigned, so a request goes to a newer one": {
+			play, 2027011007750, `147\.\d+ .* ping n3_1: requested by an operator`,
 		},
 		"without a coordinator, an untried release is ready": {
 			playRollout, 2027010205477, `230\.\d+ +app-v1-cfda6 waits for: ""`,

@@ -83,5 +83,10 @@ func (k *kubelet) stopSidecars(after time.Duration) {
 func (k *kubelet) startSidecar(name string) {
 	if _, due := k.pod.StartsAt(name); due {
 		k.pod.Start(name, k.c.clock())
+		// The blame for a hand-off, finished or not, ends when any container of the Pod restarts (rule 28).
+		k.c.interruptions = 0
+		if l := k.c.leads; l != nil && l.revokedFor == k.c {
+			l.revokedFor = nil
+		}
 	}
 }

@@ -87,6 +87,10 @@ func (l *lifecycle) steadfast(o *framework.CandidateOptions) {
 	o.Rejoin, o.ReleaseOnCancel = true, true
 }
 
+func asksForNewest(o *framework.CandidateOptions) {
+	o.Strategy, o.BinaryVersion = string(v1alpha1.NewestBinaryVersion), o.EmulationVersion
+}
+
 func (l *lifecycle) install() {
 	l.Helper()
 	binary, err := framework.BuildCoordinatorAs(l.ctx, "v1.0.0")
@@ -100,9 +104,6 @@ func (l *lifecycle) install() {
 
 	l.leaders, l.standbys = map[string]*framework.Candidate{}, map[string]*framework.Candidate{}
 	l.oldest, l.newest, l.library = l.ns+"/oldest", l.ns+"/newest", l.ns+"/library"
-	newest := func(o *framework.CandidateOptions) {
-		o.Strategy, o.BinaryVersion = string(v1alpha1.NewestBinaryVersion), o.EmulationVersion
-	}
 	worker := func(o *framework.WorkerOptions) {
 		l.patientWorker(o)
 		o.Args = append(o.Args, "--fallback-after=3s")
@@ -111,7 +112,7 @@ func (l *lifecycle) install() {
 	l.allowWorkers()
 	l.leaders[l.library] = l.worker("l36", "1.36", worker)
 	l.lease = l.newest
-	l.leaders[l.newest] = l.candidate("b37", "1.37", l.steadfast, newest)
+	l.leaders[l.newest] = l.candidate("b37", "1.37", l.steadfast, asksForNewest)
 	l.lease = l.oldest
 	l.leaders[l.oldest] = l.candidate("n36", "1.36", l.steadfast)
 	for _, lease := range l.steady() {
@@ -121,7 +122,7 @@ func (l *lifecycle) install() {
 	l.lease = l.library
 	l.standbys[l.library] = l.worker("l37", "1.37", worker)
 	l.lease = l.newest
-	l.standbys[l.newest] = l.candidate("b36", "1.36", l.steadfast, newest)
+	l.standbys[l.newest] = l.candidate("b36", "1.36", l.steadfast, asksForNewest)
 	l.lease = l.oldest
 	l.standbys[l.oldest] = l.candidate("n37", "1.37", l.steadfast)
 	for _, lease := range l.steady() {
@@ -318,7 +319,7 @@ func (l *lifecycle) cleanUp() {
 	if code, said := l.node.Leasectl(l.ctx, "uninstall", "--yes"); code != 3 || !strings.Contains(said, "would be left without a coordinator") {
 		l.Fatalf("uninstall does not refuse to strand the replicas with the gate, and exits with %d:\n%s", code, said)
 	}
-	// The refusal names this way out. kube-apiserver's coordinator serves the leases with its own strategy, if it runs.
+	// Deleting their LeaseCandidates stands in for turning their gate off. If kube-apiserver's coordinator runs, it serves the other leases.
 	stranded := []string{l.newest}
 	if !l.gate {
 		stranded = slices.Concat(stranded, []string{l.oldest}, l.moved)
@@ -352,6 +353,9 @@ func deref[T any](p *T) any {
 // doWithout ends every leader, and looks who takes over where there is no coordinator of ours.
 func (l *lifecycle) doWithout() {
 	l.Helper()
+	// cleanUp has left this lease no LeaseCandidate.
+	l.lease = l.newest
+	l.waitCandidate(l.candidate("b35", "1.35", l.steadfast, asksForNewest).Identity)
 	begun := l.mark("the leaders end")
 	// One that crashes. The library would hand over otherwise.
 	l.must(l.leaders[l.library].Kill(l.ctx))

@@ -216,8 +216,8 @@ func (w *World) keepsVersionRule(c *coordination, s *election.Snapshot, known []
 		if slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.AllowSkew && d.Node == v.Node }) {
 			continue
 		}
-		mayLead := v.Ineligible == "" && v.Annotations[v1alpha1.ResignationAnnotation] == ""
-		if alive && mayLead && v.Emulation.Text < emulation {
+		hasResigned := v.Renewed.IsZero() && v.Annotations[v1alpha1.ResignationAnnotation] != ""
+		if alive && !hasResigned && v.Ineligible == "" && v.Emulation.Text < emulation {
 			w.violated("%s is asked for, though %s is older: %s", d.Candidate, v.Name, d.Sentence())
 		}
 	}

@@ -17,6 +17,8 @@ package simulation
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
@@ -83,10 +85,18 @@ func (k *kubelet) stopSidecars(after time.Duration) {
 func (k *kubelet) startSidecar(name string) {
 	if _, due := k.pod.StartsAt(name); due {
 		k.pod.Start(name, k.c.clock())
-		// The blame for a hand-off, finished or not, ends when any container of the Pod restarts (rule 28).
-		k.c.interruptions = 0
-		if l := k.c.leads; l != nil && l.revokedFor == k.c {
-			l.revokedFor = nil
-		}
+		k.c.sidecarRestarted()
+	}
+}
+
+// sidecarRestarted ends the blame for a hand-off, finished or not, unless the sidecar is known not to elect (rule 28).
+func (c *Candidate) sidecarRestarted() {
+	selection := c.w.Settings.Adopted[types.NamespacedName{Namespace: namespace, Name: leaseName}]
+	if c.SidecarsAreProxies && selection.Container == containerName {
+		return
+	}
+	c.interruptions = 0
+	if l := c.leads; l != nil && l.revokedFor == c {
+		l.revokedFor = nil
 	}
 }

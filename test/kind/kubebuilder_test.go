@@ -86,7 +86,10 @@ func TestKubebuilder(t *testing.T) {
 	run(grant.Text)
 	deploy()
 	installWithPods(t, c, coordinator)
-	candidates := func() int { return len(strings.Fields(d.kubectl(t, "get", "lcand", "-A", "-o=name"))) }
+	// The replica that exits for the hand-off resigns, which leaves its LeaseCandidate without a renew time.
+	candidates := func() int {
+		return len(strings.Fields(d.kubectl(t, "get", "lcand", "-A", "-o=jsonpath={.items[*].spec.renewTime}")))
+	}
 	d.wait(t, "both to register", func(context.Context) (bool, error) { return candidates() == 2, nil })
 	d.kubectl(t, "-n", namespace, "annotate", "lease", "my-operator", "lease-coordinator.dev/handoff-to=*")
 	next(protocol.ChangeRequested)

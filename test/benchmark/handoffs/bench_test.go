@@ -102,7 +102,7 @@ func TestPage(t *testing.T) {
 	for _, want := range []string{
 		"| two leaders at once |" + strings.Repeat(" never |", len(ours)+len(peers)) + "\n",
 		"| never | a race: none in this run | never | a race: once, for 9.0 s |\n",
-		"better candidate: leaderless: 12.0 ms, 1.5 times as long", "](benchmarks.svg)",
+		"better candidate: leaderless: 1.5 times as long as its sample", "](benchmarks.svg)",
 		"of commit 0123abcd, from one run of `make bench OUT=docs/benchmarks`.",
 	} {
 		if !strings.Contains(page, want) {

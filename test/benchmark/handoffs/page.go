@@ -75,8 +75,8 @@ func (r result) toFloor() []string {
 	var lines []string
 	for _, scenario := range []string{planned, released} {
 		ratios := slices.Sorted(slices.Values(r.ratios[scenario]))
-		if f, ok := r.figure(scenario, library); ok && len(ratios) > 0 {
-			lines = append(lines, fmt.Sprintf("%s: %s, %.1f times as long", scenario, figures.Text(f.Median), ratios[len(ratios)/2]))
+		if len(ratios) > 0 {
+			lines = append(lines, fmt.Sprintf("%s: %.1f times as long as its sample", scenario, ratios[len(ratios)/2]))
 		}
 	}
 	return lines

@@ -46,6 +46,8 @@ type Line struct {
 	Lease string `json:"lease,omitempty"`
 	// Text is what was said, the version that answered, the error, or the holder.
 	Text string `json:"text,omitempty"`
+	// Took is how long a Late answer took.
+	Took time.Duration `json:"took,omitempty"`
 }
 
 // Kind says what a Line is about.
@@ -63,6 +65,8 @@ const (
 	Answers Kind = "answers"
 	// Silent is the node's kube-apiserver that does not answer any more.
 	Silent Kind = "silent"
+	// Late is an answer of the node's kube-apiserver that was slow, but in time for a leader.
+	Late Kind = "late"
 	// Holds is the holder of a Lease, when it has changed.
 	Holds Kind = "holds"
 	// Tells is how a Lease tells its holder to make room, when it begins to.

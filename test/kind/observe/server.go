@@ -27,6 +27,13 @@ import (
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 )
 
+const (
+	// patience is how long a leader waits for an answer: client-go gives each request half of the renew deadline.
+	patience = 5 * time.Second
+	// prompt is how soon an answer comes unless the machine is overloaded.
+	prompt = time.Second
+)
+
 // Server is the node's own kube-apiserver.
 type Server struct {
 	client kubernetes.Interface
@@ -50,7 +57,7 @@ func Connect(kubeconfig, address string, leases ...string) (*Server, error) {
 	config.Host = address
 	// Every certificate that kubeadm makes for a kube-apiserver has this name.
 	config.ServerName = "kubernetes"
-	config.Timeout = time.Second
+	config.Timeout = patience
 	config.UserAgent = "observer"
 	config.QPS = -1
 	client, err := kubernetes.NewForConfig(config)
@@ -67,6 +74,8 @@ func ask(client kubernetes.Interface, leases ...string) *Server {
 // Ask asks for the version and the Leases, and returns what has changed since the last time. The Leases are read from etcd: a
 // kube-apiserver without it is of no use to a leader.
 func (s *Server) Ask(ctx context.Context) []Line {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
 	asked := time.Now()
 	version, leases, err := s.read(ctx)
 	now := time.Now()
@@ -81,6 +90,10 @@ func (s *Server) Ask(ctx context.Context) []Line {
 		return []Line{{Time: asked, Kind: Silent, Program: "kube-apiserver", Text: err.Error()}}
 	}
 	var lines []Line
+	// The wait for an answer that ends a silence is part of that silence.
+	if s.answer != "" && now.Sub(asked) > prompt {
+		lines = append(lines, Line{Time: now, Kind: Late, Program: "kube-apiserver", Took: now.Sub(asked)})
+	}
 	if version != s.answer {
 		s.answer = version
 		lines = append(lines, Line{Time: now, Kind: Answers, Program: "kube-apiserver", Text: version})

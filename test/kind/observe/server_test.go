@@ -16,8 +16,12 @@ package observe
 
 import (
 	"errors"
+	"io"
+	"net/http"
 	"slices"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -25,7 +29,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/version"
 	discovery "k8s.io/client-go/discovery/fake"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 )
 
@@ -66,6 +72,62 @@ func TestServer(t *testing.T) {
 		}
 	}
 }
+
+// A slow answer is no silence as long as a leader would wait for it.
+func TestSlowAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var takes time.Duration
+		client, err := kubernetes.NewForConfig(&rest.Config{Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+			body := `{"gitVersion": "v1.36.3"}`
+			if strings.HasSuffix(r.URL.Path, "/leases") {
+				body = `{}`
+				select {
+				case <-time.After(takes):
+				case <-r.Context().Done():
+					return nil, r.Context().Err()
+				}
+			}
+			return &http.Response{
+				StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body)),
+			}, nil
+		})})
+		if err != nil {
+			t.Fatal(err)
+		}
+		server := ask(client)
+		type seen struct {
+			kind Kind
+			// after is counted from the question.
+			after, took time.Duration
+		}
+		const s = time.Second
+		for _, step := range []struct {
+			name  string
+			takes time.Duration
+			want  []seen
+		}{
+			{"the first answer", 0, []seen{{Answers, 0, 0}}},
+			{"a prompt answer", s, nil},
+			{"a slow answer", 4 * s, []seen{{Late, 4 * s, 4 * s}}},
+			{"too slow for a leader", 6 * s, []seen{{Silent, 0, 0}}},
+			{"a slow answer ends the silence", 3 * s, []seen{{Answers, 3 * s, 0}}},
+		} {
+			takes = step.takes
+			asked := time.Now()
+			var got []seen
+			for _, l := range server.Ask(t.Context()) {
+				got = append(got, seen{l.Kind, l.Time.Sub(asked), l.Took})
+			}
+			if !slices.Equal(got, step.want) {
+				t.Errorf("%s: got %+v, want %+v", step.name, got, step.want)
+			}
+		}
+	})
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 func hold(t *testing.T, client *fake.Clientset, lease *coordinationv1.Lease, holder string) {
 	t.Helper()

@@ -46,35 +46,27 @@ func (r Recording) Outages(node string) (outages []framework.Interval) {
 	return outages
 }
 
-// Stalls returns the times in which no node's kube-apiserver could read a Lease from etcd, so that no election could have done better.
-func (r Recording) Stalls() []framework.Interval {
-	stalls := []framework.Interval{{Start: r.Start, End: r.End}}
-	for _, e := range r.Events {
-		if e.Kind == framework.ProcessStarted && e.Process.Kind == framework.APIServerKind {
-			stalls = intersections(stalls, r.Outages(e.Process.Node))
-		}
-	}
-	return stalls
-}
-
 // Downtime is the time in which a lease had no leader, or one whose own node's kube-apiserver did not answer. It is for components that
 // talk to their own node.
 type Downtime struct {
 	Total time.Duration
-	// Stalled is the part of Total that lies in Recording.Stalls.
-	Stalled time.Duration
-	// Longest is the longest part of Total without a break, in a stall or not.
+	// Longest is the longest part of Total without a break.
 	Longest time.Duration
+	// Late is the time in which the leader's kube-apiserver answered slowly. The leader renewed meanwhile, so Total leaves that out.
+	Late time.Duration
 }
 
 // Downtime returns that of a lease.
 func (r Recording) Downtime(lease string) Downtime {
 	spans := intersections(r.Gaps(lease), []framework.Interval{{Start: r.Start, End: r.End}})
+	var late time.Duration
 	for _, term := range r.Leaders(lease) {
-		spans = append(spans, intersections(r.Outages(term.Process.Node), []framework.Interval{term.Interval})...)
+		led := []framework.Interval{term.Interval}
+		spans = append(spans, intersections(r.Outages(term.Process.Node), led)...)
+		late += sum(intersections(r.Late[term.Process.Node], led))
 	}
 	slices.SortFunc(spans, func(a, b framework.Interval) int { return a.Start.Compare(b.Start) })
-	d := Downtime{Total: sum(spans), Stalled: sum(intersections(spans, r.Stalls()))}
+	d := Downtime{Total: sum(spans), Late: late}
 	var unbroken framework.Interval
 	for _, span := range spans {
 		if span.Start.After(unbroken.End) {
@@ -88,14 +80,14 @@ func (r Recording) Downtime(lease string) Downtime {
 	return d
 }
 
-// Check returns an error if the time outside the stalls is above the limit. It also returns one if the lease may have expired, whatever
-// the cause: if it had no connected leader for a whole renew deadline.
+// Check returns an error if Total is above the limit, or if the lease may have expired: if it had no connected leader for a whole
+// renew deadline.
 func (d Downtime) Check(limit, renewDeadline time.Duration) error {
 	switch {
 	case d.Longest >= renewDeadline:
 		return fmt.Errorf("%s without a connected leader in one piece, as after an expiry", seconds(d.Longest))
-	case d.Total-d.Stalled > limit:
-		return fmt.Errorf("%s without a connected leader while etcd answered, want at most %s", seconds(d.Total-d.Stalled), limit)
+	case d.Total > limit:
+		return fmt.Errorf("%s without a connected leader, want at most %s", seconds(d.Total), limit)
 	}
 	return nil
 }
@@ -105,11 +97,11 @@ func (r Recording) WithoutConnectedLeader(lease string) time.Duration { return r
 
 // Downtimes is a table with the Downtime of each component, for which the manual's word is leaderless.
 func (r Result) Downtimes() string {
-	rows := [][]string{{"elected by", "component", "leaderless", "of that, etcd slow for all", "the rest", "longest", "strict skew"}}
+	rows := [][]string{{"elected by", "component", "leaderless", "longest", "led, with slow answers", "strict skew"}}
 	for _, v := range r.Verdicts {
 		d := r.Downtime(v.Component.Lease)
 		rows = append(rows, []string{
-			r.System, string(v.Component.Kind), seconds(d.Total), seconds(d.Stalled), seconds(d.Total - d.Stalled), seconds(d.Longest), seconds(v.Skewed()),
+			r.System, string(v.Component.Kind), seconds(d.Total), seconds(d.Longest), seconds(d.Late), seconds(v.Skewed()),
 		})
 	}
 	return table(rows)

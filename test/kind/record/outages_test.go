@@ -30,6 +30,11 @@ func TestDowntime(t *testing.T) {
 		}
 		return lines
 	}
+	late := func(asked, answered float64, node string) Line {
+		l := line(answered, node, observe.Late, apiServer, "")
+		l.Took = at(answered).Sub(at(asked))
+		return l
+	}
 	change := func(exit, acquisition float64) []Line {
 		return []Line{line(exit, "n1", observe.Exited, scheduler, "3@1"), line(acquisition, "n2", observe.Said, scheduler, acquired)}
 	}
@@ -41,25 +46,32 @@ func TestDowntime(t *testing.T) {
 		"nothing happens":                    {},
 		"an outage before the recording":     {lines: outage(-20, -15, "n1")},
 		"an outage of another node":          {lines: outage(10, 30, "n2")},
-		"the leader outlasts its own outage": {lines: outage(10, 14, "n1"), want: Downtime{4 * s, 0, 4 * s}},
-		"the outage lasts to the end":        {lines: outage(95, 200, "n1")[:1], want: Downtime{5 * s, 0, 5 * s}},
+		"the leader outlasts its own outage": {lines: outage(10, 14, "n1"), want: Downtime{Total: 4 * s, Longest: 4 * s}},
+		"the outage lasts to the end":        {lines: outage(95, 200, "n1")[:1], want: Downtime{Total: 5 * s, Longest: 5 * s}},
 		"the leader gives up, and n2 follows": {
-			lines: slices.Concat(outage(10, 40, "n1"), change(20, 26)), want: Downtime{16 * s, 0, 16 * s}, fails: true,
+			lines: slices.Concat(outage(10, 40, "n1"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s}, fails: true,
 		},
-		"etcd stalls three times": {
-			lines: slices.Concat(outage(10, 15, "n1", "n2"), outage(20, 25, "n1", "n2"), outage(30, 35, "n1", "n2")), want: Downtime{15 * s, 15 * s, 5 * s},
+		"three outages of all nodes": {
+			lines: slices.Concat(outage(10, 15, "n1", "n2"), outage(20, 25, "n1", "n2"), outage(30, 35, "n1", "n2")),
+			want:  Downtime{Total: 15 * s, Longest: 5 * s}, fails: true,
 		},
-		"only the leader's etcd does": {
-			lines: slices.Concat(outage(10, 15, "n1"), outage(20, 25, "n1"), outage(30, 35, "n1")), want: Downtime{15 * s, 0, 5 * s}, fails: true,
+		"three outages of the leader's node": {
+			lines: slices.Concat(outage(10, 15, "n1"), outage(20, 25, "n1"), outage(30, 35, "n1")),
+			want:  Downtime{Total: 15 * s, Longest: 5 * s}, fails: true,
 		},
-		"a stall excuses only its own time": {
-			lines: slices.Concat(outage(10, 18, "n1"), outage(12, 14, "n2"), change(50, 57)), want: Downtime{15 * s, 2 * s, 8 * s}, fails: true,
+		"a hand-off in an outage": {
+			lines: slices.Concat(outage(10, 15, "n1", "n2"), change(12, 16)), want: Downtime{Total: 6 * s, Longest: 6 * s},
 		},
-		"a hand-off in a stall": {
-			lines: slices.Concat(outage(10, 15, "n1", "n2"), change(12, 16)), want: Downtime{6 * s, 5 * s, 6 * s},
+		"an expiry in an outage": {
+			lines: slices.Concat(outage(10, 24, "n1", "n2"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s}, fails: true,
 		},
-		"an expiry in a stall": {
-			lines: slices.Concat(outage(10, 24, "n1", "n2"), change(20, 26)), want: Downtime{16 * s, 14 * s, 16 * s}, fails: true,
+		"slow answers to the leader": {
+			lines: []Line{late(10, 14, "n1"), late(14, 18, "n1"), late(18, 22, "n1"), late(30, 32, "n1")}, want: Downtime{Late: 14 * s},
+		},
+		"slow answers to a standby, and before the recording": {lines: []Line{late(10, 14, "n2"), late(-5, -1, "n1")}},
+		"slow answers excuse no late hand-off": {
+			lines: slices.Concat([]Line{late(48, 52, "n1"), late(52, 56, "n1"), late(52, 56, "n2")}, change(50, 57), outage(70, 76, "n2")),
+			want:  Downtime{Total: 13 * s, Longest: 7 * s, Late: 2 * s}, fails: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -68,6 +68,8 @@ type Recording struct {
 	Running []framework.ProcessInfo
 	// Answering are the nodes whose kube-apiserver answers at the end.
 	Answering map[string]bool
+	// Late are, by node, the waits for answers of its kube-apiserver that were slow, but in time for a leader.
+	Late map[string][]framework.Interval
 
 	// replaced are the runs of programs that the kubelet ended because it was told to run something else.
 	replaced map[run]bool
@@ -110,7 +112,8 @@ func Of(lines []Line, start, end time.Time) Recording {
 	processes := processesOf(lines, end)
 	r := Recording{
 		Start: start, End: end,
-		Holders: map[string]string{}, Told: map[string]compatibility.Outcome{}, Answering: map[string]bool{}, replaced: map[run]bool{},
+		Holders: map[string]string{}, Told: map[string]compatibility.Outcome{}, Answering: map[string]bool{},
+		Late: map[string][]framework.Interval{}, replaced: map[run]bool{},
 	}
 	for i, p := range processes {
 		if i > 0 && processes[i-1].info.Name == p.info.Name && processes[i-1].pod != p.pod {
@@ -166,6 +169,10 @@ func (r *Recording) add(l Line, processes []process) {
 	case observe.Silent:
 		if p := runOf(processes, l); p != nil {
 			r.Events = append(r.Events, of(upgrade.Silent, *p))
+		}
+	case observe.Late:
+		if wait, overlaps := (framework.Interval{Start: l.Time.Add(-l.Took), End: l.Time}).Intersect(framework.Interval{Start: r.Start, End: r.End}); overlaps {
+			r.Late[l.Node] = append(r.Late[l.Node], wait)
 		}
 	case observe.Holds:
 		r.Holders[l.Lease] = l.Text

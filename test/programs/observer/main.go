@@ -88,11 +88,7 @@ func run(ctx context.Context, node *observe.Node, kubeconfig, address string, le
 	var background sync.WaitGroup
 	defer background.Wait()
 	background.Go(func() {
-		every(ctx, serverInterval, func() {
-			ctx, cancel := context.WithTimeout(ctx, 2*serverInterval)
-			defer cancel()
-			say(server.Ask(ctx))
-		})
+		every(ctx, serverInterval, func() { say(server.Ask(ctx)) })
 	})
 	every(ctx, nodeInterval, func() {
 		lines, err := node.Poll(time.Now())

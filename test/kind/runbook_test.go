@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/record"
 )
 
@@ -47,8 +48,22 @@ func (h *hosts) planned(t *testing.T) []string {
 	})
 }
 
-// mostLeaderless is for how long a component may be without a leader in a whole upgrade, with feature gates and drains.
+// mostLeaderless is what drain predicts for one change of leader, with the runbook's retry period.
 const mostLeaderless = 3 * time.Second
+
+// checkDrains holds each change of leader to drain's prediction. kube-controller-manager keeps its Lease until the kubelet reports its exit.
+// kube-scheduler releases its Lease, and so needs no more than that for all changes together.
+func checkDrains(t *testing.T, v upgrade.Verdict) {
+	t.Helper()
+	for _, c := range v.Changes {
+		if c.Leaderless > mostLeaderless {
+			t.Errorf("%s was leaderless for %s after %s, more than %s", v.Component, c.Leaderless, c.From, mostLeaderless)
+		}
+	}
+	if v.Component.Kind == framework.SchedulerKind && v.Leaderless() > mostLeaderless {
+		t.Errorf("%s was leaderless for %s in all, more than %s", v.Component, v.Leaderless(), mostLeaderless)
+	}
+}
 
 // The sentences before the runbook's commands for the last node.
 const (
@@ -86,8 +101,8 @@ func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 		result = h.judge(t, began, asserted)
 		clear(h.drained)
 		for _, v := range result.Verdicts {
-			if h.drains && h.gated() && v.Leaderless() > mostLeaderless {
-				t.Errorf("%s was leaderless for %s, more than %s", v.Component, v.Leaderless(), mostLeaderless)
+			if h.drains && h.gated() {
+				checkDrains(t, v)
 			}
 		}
 	}()
@@ -168,6 +183,11 @@ func (h *hosts) replaceKubelet(t *testing.T, node, version string) {
 	t.Helper()
 	h.step(t, node, "drain, kubelet "+version+", uncordon", h.runbook.script(t, "Upgrade the kubelet:", "cp-1", node,
 		"# Install the new kubelet and kubectl here.", "install /kind/versions/"+version+"/{kubeadm,kubelet,kubectl} /usr/bin/"), version)
+	h.undrain(t, node)
+}
+
+func (h *hosts) undrain(t *testing.T, node string) {
+	t.Helper()
 	if h.drains {
 		h.plugin(t, node, h.runbook.script(t, "Let the node lead again", "cp-1", node).Text)
 	}

@@ -414,7 +414,9 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	components, server := h.runbook.script(t, componentsBack), h.runbook.script(t, apiServerBack)
 	began := time.Now()
 	for _, node := range slices.Backward(h.Nodes) {
+		h.drain(t, node, "Move leadership off the node", "cp-1")
 		h.step(t, node, "components back", components, oldVersion, framework.ControllerManagerKind, framework.SchedulerKind)
+		h.undrain(t, node)
 	}
 	// The first of the old version was preferred to a leader of the new one.
 	coordinator := map[string]compatibility.Coordinator{"ours": compatibility.Replace, "in-tree": compatibility.InTree}[h.name]
@@ -428,7 +430,14 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	}
 	h.do(t, h.Nodes[0], "", h.runbook.script(t, configurationBack))
 	h.checkRolledBack(t)
-	return h.judge(t, began, strictRule)
+	result := h.judge(t, began, strictRule)
+	// Without a load balancer, a leader may not outlast the restart of its kube-apiserver.
+	if h.drains && h.gated() && h.topology == balanced {
+		for _, v := range result.Verdicts {
+			checkDrains(t, v)
+		}
+	}
+	return result
 }
 
 // checkRolledBack fails unless the kubelets, kube-proxy and kubeadm's configuration have the old version.

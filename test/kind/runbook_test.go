@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
-	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/record"
 )
 
@@ -48,20 +47,18 @@ func (h *hosts) planned(t *testing.T) []string {
 	})
 }
 
-// mostLeaderless is what drain predicts for one change of leader, with the runbook's retry period.
+// mostLeaderless is the limit for a change of leader with feature gates and the runbook's retry period. drain predicts about as much.
 const mostLeaderless = 3 * time.Second
 
-// checkDrains holds each change of leader to drain's prediction. kube-controller-manager keeps its Lease until the kubelet reports its exit.
-// kube-scheduler releases its Lease, and so needs no more than that for all changes together.
-func checkDrains(t *testing.T, v upgrade.Verdict) {
+// checkChanges holds each change of leader to mostLeaderless, if the operator drains a control plane that has the gates.
+func (h *hosts) checkChanges(t *testing.T, result record.Result) {
 	t.Helper()
-	for _, c := range v.Changes {
-		if c.Leaderless > mostLeaderless {
-			t.Errorf("%s was leaderless for %s after %s, more than %s", v.Component, c.Leaderless, c.From, mostLeaderless)
+	for _, v := range result.Verdicts {
+		for _, c := range v.Changes {
+			if h.drains && h.gated() && c.Leaderless > mostLeaderless {
+				t.Errorf("%s was leaderless for %s after %s, more than %s", v.Component, c.Leaderless, c.From, mostLeaderless)
+			}
 		}
-	}
-	if v.Component.Kind == framework.SchedulerKind && v.Leaderless() > mostLeaderless {
-		t.Errorf("%s was leaderless for %s in all, more than %s", v.Component, v.Leaderless(), mostLeaderless)
 	}
 }
 
@@ -76,7 +73,6 @@ const (
 const (
 	proxyBack         = "return kube-proxy"
 	componentsBack    = "Then return kube-controller-manager and kube-scheduler"
-	apiServerBack     = "Then return each kube-apiserver in the same way:"
 	configurationBack = "record the old version"
 )
 
@@ -100,9 +96,11 @@ func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 	defer func() {
 		result = h.judge(t, began, asserted)
 		clear(h.drained)
+		h.checkChanges(t, result)
 		for _, v := range result.Verdicts {
-			if h.drains && h.gated() {
-				checkDrains(t, v)
+			// kube-scheduler releases its Lease, so its changes do not wait for the kubelet's report.
+			if h.drains && h.gated() && v.Component.Kind == framework.SchedulerKind && v.Leaderless() > mostLeaderless {
+				t.Errorf("%s was leaderless for %s in all, more than %s", v.Component, v.Leaderless(), mostLeaderless)
 			}
 		}
 	}()
@@ -120,7 +118,7 @@ func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 // checkAllWereRun fails if the runbook has commands that are not for another system, another topology or the rollback, and were not run.
 func (h *hosts) checkAllWereRun(t *testing.T) {
 	t.Helper()
-	elsewhere := []string{proxyBack, componentsBack, apiServerBack, configurationBack, fastDrain}
+	elsewhere := []string{proxyBack, componentsBack, configurationBack, fastDrain}
 	if h.topology == ownNode {
 		elsewhere = append(elsewhere, apiServerFirst, lastDrain)
 	}

@@ -411,13 +411,15 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	clear(h.drained)
 	h.step(t, h.Nodes[0], "kube-proxy back", h.runbook.script(t, proxyBack), oldVersion)
 
-	components, server := h.runbook.script(t, componentsBack), h.runbook.script(t, apiServerBack)
-	began := time.Now()
-	for _, node := range slices.Backward(h.Nodes) {
-		h.drain(t, node, "Move leadership off the node", "cp-1")
-		h.step(t, node, "components back", components, oldVersion, framework.ControllerManagerKind, framework.SchedulerKind)
-		h.undrain(t, node)
+	returnAll := func(name string, script guide.Script, kinds ...framework.ProcessKind) {
+		for _, node := range slices.Backward(h.Nodes) {
+			h.drain(t, node, "Move leadership off the node", "cp-1")
+			h.step(t, node, name, script, oldVersion, kinds...)
+			h.undrain(t, node)
+		}
 	}
+	began := time.Now()
+	returnAll("components back", h.runbook.script(t, componentsBack), framework.ControllerManagerKind, framework.SchedulerKind)
 	// The first of the old version was preferred to a leader of the new one.
 	coordinator := map[string]compatibility.Coordinator{"ours": compatibility.Replace, "in-tree": compatibility.InTree}[h.name]
 	for _, c := range h.components {
@@ -425,18 +427,12 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 			tells(t, h.Cluster, newVersion, coordinator, compatibility.Candidates(c.Kind), told)
 		}
 	}
-	for _, node := range slices.Backward(h.Nodes) {
-		h.step(t, node, "kube-apiserver back", server, oldVersion, framework.APIServerKind)
-	}
+	servers := h.runbook.script(t, componentsBack, "in kube-controller-manager kube-scheduler", "in kube-apiserver")
+	returnAll("kube-apiserver back", servers, framework.APIServerKind)
 	h.do(t, h.Nodes[0], "", h.runbook.script(t, configurationBack))
 	h.checkRolledBack(t)
 	result := h.judge(t, began, strictRule)
-	// Without a load balancer, a leader may not outlast the restart of its kube-apiserver.
-	if h.drains && h.gated() && h.topology == balanced {
-		for _, v := range result.Verdicts {
-			checkDrains(t, v)
-		}
-	}
+	h.checkChanges(t, result)
 	return result
 }
 

@@ -57,7 +57,6 @@ func Connect(kubeconfig, address string, leases ...string) (*Server, error) {
 	config.Host = address
 	// Every certificate that kubeadm makes for a kube-apiserver has this name.
 	config.ServerName = "kubernetes"
-	config.Timeout = patience
 	config.UserAgent = "observer"
 	config.QPS = -1
 	client, err := kubernetes.NewForConfig(config)
@@ -125,7 +124,7 @@ func (s *Server) read(ctx context.Context) (version string, leases map[string]*c
 	for i, lease := range list.Items {
 		leases[lease.Namespace+"/"+lease.Name] = &list.Items[i]
 	}
-	served, err := s.client.Discovery().ServerVersion()
+	served, err := s.client.Discovery().ServerVersionWithContext(ctx)
 	if err != nil {
 		return "", nil, fmt.Errorf("asking for the version: %w", err)
 	}

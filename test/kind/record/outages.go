@@ -52,7 +52,7 @@ type Downtime struct {
 	Total time.Duration
 	// Longest is the longest part of Total without a break.
 	Longest time.Duration
-	// Late is the time in which the leader's kube-apiserver answered slowly. The leader renewed meanwhile, so Total leaves that out.
+	// Late is the time in which the leader's kube-apiserver answered slowly. A leader waits for such answers, so Total leaves that out.
 	Late time.Duration
 }
 

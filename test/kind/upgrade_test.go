@@ -411,15 +411,12 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	clear(h.drained)
 	h.step(t, h.Nodes[0], "kube-proxy back", h.runbook.script(t, proxyBack), oldVersion)
 
-	returnAll := func(name string, script guide.Script, kinds ...framework.ProcessKind) {
-		for _, node := range slices.Backward(h.Nodes) {
-			h.drain(t, node, "Move leadership off the node", "cp-1")
-			h.step(t, node, name, script, oldVersion, kinds...)
-			h.undrain(t, node)
-		}
-	}
 	began := time.Now()
-	returnAll("components back", h.runbook.script(t, componentsBack), framework.ControllerManagerKind, framework.SchedulerKind)
+	for _, node := range slices.Backward(h.Nodes) {
+		h.drain(t, node, "Move leadership off the node", "cp-1")
+		h.step(t, node, "components back", h.runbook.script(t, componentsBack), oldVersion, framework.ControllerManagerKind, framework.SchedulerKind)
+		h.undrain(t, node)
+	}
 	// The first of the old version was preferred to a leader of the new one.
 	coordinator := map[string]compatibility.Coordinator{"ours": compatibility.Replace, "in-tree": compatibility.InTree}[h.name]
 	for _, c := range h.components {
@@ -428,7 +425,15 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 		}
 	}
 	servers := h.runbook.script(t, componentsBack, "in kube-controller-manager kube-scheduler", "in kube-apiserver")
-	returnAll("kube-apiserver back", servers, framework.APIServerKind)
+	for _, node := range slices.Backward(h.Nodes) {
+		if h.topology == ownNode {
+			h.drain(t, node, "Move leadership off the node", "cp-1")
+		}
+		h.step(t, node, "kube-apiserver back", servers, oldVersion, framework.APIServerKind)
+		if h.topology == ownNode {
+			h.undrain(t, node)
+		}
+	}
 	h.do(t, h.Nodes[0], "", h.runbook.script(t, configurationBack))
 	h.checkRolledBack(t)
 	result := h.judge(t, began, strictRule)

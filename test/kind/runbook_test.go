@@ -195,7 +195,7 @@ func (h *hosts) undrain(t *testing.T, node string) {
 func (h *hosts) drain(t *testing.T, node, sentence, name string) {
 	t.Helper()
 	if h.drains {
-		h.drained[node] = time.Now()
+		h.drained[node] = append(h.drained[node], time.Now())
 		h.plugin(t, node, h.runbook.script(t, sentence, name, node).Text)
 	}
 }

@@ -135,14 +135,14 @@ type hosts struct {
 	runbook, gates, tools *manual
 	// shutdownDelay is that of the kube-apiservers; 0 if they have none.
 	shutdownDelay time.Duration
-	// drained has when each node was drained in this upgrade.
-	drained map[string]time.Time
+	// drained has when each node was drained in this upgrade. A rollback may drain a node twice.
+	drained map[string][]time.Time
 }
 
 func newHosts(t *testing.T, s system) *hosts {
 	t.Helper()
 	return &hosts{
-		system: s, flagSource: flagsAdded, drained: map[string]time.Time{},
+		system: s, flagSource: flagsAdded, drained: map[string][]time.Time{},
 		runbook: openManual(t, "docs/tasks/upgrade-runbook.md"), gates: openManual(t, "docs/tasks/feature-gates.md"),
 		tools: openManual(t, "docs/tasks/upgrade-tools.md"),
 	}
@@ -373,9 +373,8 @@ func (h *hosts) judge(t *testing.T, began time.Time, asserted rule) record.Resul
 	h.checkTopology(t, result)
 	for _, c := range h.components {
 		operator.Drained = func(p framework.ProcessInfo) bool {
-			at := h.drained[p.Node]
 			return slices.ContainsFunc(result.Leaders(c.Lease), func(term framework.Term) bool {
-				return term.Process.Name == p.Name && term.Process.Run == p.Run && term.Start.Before(at) && term.End.After(at)
+				return term.Process.Name == p.Name && term.Process.Run == p.Run && slices.ContainsFunc(h.drained[p.Node], term.Contains)
 			})
 		}
 		v := operator.Judge(result.Timeline, c)

@@ -47,7 +47,8 @@ func (h *hosts) planned(t *testing.T) []string {
 	})
 }
 
-// mostLeaderless is the limit for a change of leader with feature gates and the runbook's retry period. drain predicts about as much.
+// mostLeaderless is for how long a component may be without a leader in a whole upgrade, with feature gates and drains.
+// In a rollback, it is the limit for each change of leader.
 const mostLeaderless = 3 * time.Second
 
 // checkChanges holds each change of leader to mostLeaderless, if the operator drains a control plane that has the gates.
@@ -96,11 +97,9 @@ func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 	defer func() {
 		result = h.judge(t, began, asserted)
 		clear(h.drained)
-		h.checkChanges(t, result)
 		for _, v := range result.Verdicts {
-			// kube-scheduler releases its Lease, so its changes do not wait for the kubelet's report.
-			if h.drains && h.gated() && v.Component.Kind == framework.SchedulerKind && v.Leaderless() > mostLeaderless {
-				t.Errorf("%s was leaderless for %s in all, more than %s", v.Component, v.Leaderless(), mostLeaderless)
+			if h.drains && h.gated() && v.Leaderless() > mostLeaderless {
+				t.Errorf("%s was leaderless for %s, more than %s", v.Component, v.Leaderless(), mostLeaderless)
 			}
 		}
 	}()

@@ -130,10 +130,7 @@ func (a *arena) waitProcess(p *framework.Process, after time.Time, within time.D
 	return term
 }
 
-var (
-	componentHandOffs = flag.Int("component-hand-offs", 2, "how many hand-offs TestComponentHandOffs requests of each component")
-	componentsRelease = flag.Bool("components-release", true, "whether its kube-controller-managers release their lease on exit")
-)
+var componentHandOffs = flag.Int("component-hand-offs", 2, "how many hand-offs TestComponentHandOffs requests of each component")
 
 // With the flags of the upgrade runbook, each request moves the leadership of an unmodified component exactly once.
 func TestComponentHandOffs(t *testing.T) {
@@ -148,7 +145,7 @@ func TestComponentHandOffs(t *testing.T) {
 			a.record("kube-system")
 			var instances []*framework.Component
 			for range 2 {
-				c, err := start(a.node)(a.ctx, framework.ComponentOptions{RetryPeriod: upgrade.RunbookRetryPeriod, Release: *componentsRelease})
+				c, err := start(a.node)(a.ctx, framework.ComponentOptions{RetryPeriod: upgrade.RunbookRetryPeriod})
 				a.must(err)
 				instances = append(instances, c)
 				a.waitProcess(instances[0].Process, time.Time{}, patience)

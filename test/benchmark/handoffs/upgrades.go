@@ -79,7 +79,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 				if err != nil {
 					return err
 				}
-				// As the components have it by docs/tasks/upgrade-runbook.md.
+				// As kube-scheduler has it by docs/tasks/upgrade-runbook.md.
 				g.releases, g.retry = true, upgrade.RunbookRetryPeriod
 				u, err := g.upgrade(measuring)
 				if err != nil {

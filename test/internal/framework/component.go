@@ -43,8 +43,6 @@ type ComponentOptions struct {
 	LeaseNamespace, LeaseName string
 	// LeaseDuration, RenewDeadline and RetryPeriod default to 15, 10 and 2 s.
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
-	// Release turns on the gate by which kube-controller-manager releases its lease, in the versions that have it.
-	Release bool
 	// Host is its host name. Default: the node's name.
 	Host string
 	// NoRestart leaves the component exited when it exits. The default is to
@@ -193,10 +191,6 @@ func (c *Component) configure() error {
 	if c.kind == ControllerManagerKind {
 		// One cheap controller will do: it is its leadership that matters.
 		args = append(args, "--controllers=namespace-controller")
-		// Two digits each: these compare as text.
-		if opts.Release && c.node.emulationOrDefault(opts.EmulationVersion) >= "1.36" {
-			args = append(args, "--feature-gates=ControllerManagerReleaseLeaderElectionLockOnExit=true")
-		}
 	}
 	if opts.EmulationVersion != "" {
 		args = append(args, "--emulated-version="+opts.EmulationVersion)

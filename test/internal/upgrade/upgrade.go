@@ -60,7 +60,7 @@ type Options struct {
 	// RenewDeadline of the components: how long a leader does without its kube-apiserver, whose restart takes longer
 	// the busier the machine is. Leases last 5 s longer. Default: 10 s, as the components have it.
 	RenewDeadline time.Duration
-	// Runbook gives all components the retry period of docs/tasks/upgrade-runbook.md and, where they have it, its alpha gate.
+	// Runbook gives all components the retry period of docs/tasks/upgrade-runbook.md.
 	Runbook bool
 	// StaticPods runs the components in static Pods, which take as long to replace as under a kubelet.
 	StaticPods bool
@@ -305,7 +305,7 @@ func (s *Script) startComponents(ctx context.Context, election Election, i int) 
 			LeaseDuration: s.opts.RenewDeadline + 5*time.Second, RenewDeadline: s.opts.RenewDeadline,
 		}
 		if s.opts.Runbook {
-			opts.RetryPeriod, opts.Release = RunbookRetryPeriod, true
+			opts.RetryPeriod = RunbookRetryPeriod
 		}
 		if opts.Plain {
 			opts.LeaseName = leaseName(c.Kind, c.Election)

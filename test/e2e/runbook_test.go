@@ -31,7 +31,7 @@ import (
 )
 
 // TestRunbook: with the commands of docs/tasks/upgrade-runbook.md, no component leads when it is restarted for its upgrade, and no
-// leader is newer than any kube-apiserver.
+// leader is newer than any kube-apiserver. No kubelet reports exits here, so test/kind's TestUpgrade judges the time without a leader.
 func TestRunbook(t *testing.T) {
 	t.Parallel()
 	heavy(t)

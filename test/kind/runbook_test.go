@@ -48,7 +48,7 @@ func (h *hosts) planned(t *testing.T) []string {
 }
 
 // mostLeaderless is for how long a component may be without a leader in a whole upgrade, with feature gates and drains.
-// In a rollback, it is the limit for each change of leader.
+// While the components and kube-apiservers are rolled back, it is the limit for each change of leader.
 const mostLeaderless = 3 * time.Second
 
 // checkChanges holds each change of leader to mostLeaderless, if the operator drains a control plane that has the gates.

@@ -42,8 +42,8 @@ const (
 
 	// settleLimit is for all programs to be back, and to have their leaders, after something was done to a node.
 	settleLimit = 3 * time.Minute
-	// renewDeadline is the components' default.
-	renewDeadline = 10 * time.Second
+	// These are the components' defaults.
+	componentLeaseDuration, renewDeadline = 15 * time.Second, 10 * time.Second
 
 	// repository is where the nodes have this repository's config/, for commands that run from its root.
 	repository = "/root/lease-coordinator"

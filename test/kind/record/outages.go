@@ -52,6 +52,8 @@ type Downtime struct {
 	Total time.Duration
 	// Longest is the longest part of Total without a break.
 	Longest time.Duration
+	// LongestGap is the longest time with no leader at all.
+	LongestGap time.Duration
 	// Late is the time in which the leader's kube-apiserver answered slowly. A leader waits for such answers, so Total leaves that out.
 	Late time.Duration
 }
@@ -59,14 +61,17 @@ type Downtime struct {
 // Downtime returns that of a lease.
 func (r Recording) Downtime(lease string) Downtime {
 	spans := intersections(r.Gaps(lease), []framework.Interval{{Start: r.Start, End: r.End}})
-	var late time.Duration
+	var d Downtime
+	for _, gap := range spans {
+		d.LongestGap = max(d.LongestGap, gap.Duration())
+	}
 	for _, term := range r.Leaders(lease) {
 		led := []framework.Interval{term.Interval}
 		spans = append(spans, intersections(r.Outages(term.Process.Node), led)...)
-		late += sum(intersections(r.Late[term.Process.Node], led))
+		d.Late += sum(intersections(r.Late[term.Process.Node], led))
 	}
 	slices.SortFunc(spans, func(a, b framework.Interval) int { return a.Start.Compare(b.Start) })
-	d := Downtime{Total: sum(spans), Late: late}
+	d.Total = sum(spans)
 	var unbroken framework.Interval
 	for _, span := range spans {
 		if span.Start.After(unbroken.End) {
@@ -80,12 +85,14 @@ func (r Recording) Downtime(lease string) Downtime {
 	return d
 }
 
-// Check returns an error if Total is above the limit, or if the lease may have expired: if it had no connected leader for a whole
-// renew deadline.
-func (d Downtime) Check(limit, renewDeadline time.Duration) error {
+// Check returns an error if Total is above the limit, or if the lease may have expired. A leader that stops renewing leads on until
+// its renew deadline, so an expiry may cost only the rest of the lease duration.
+func (d Downtime) Check(limit, leaseDuration, renewDeadline time.Duration) error {
 	switch {
 	case d.Longest >= renewDeadline:
 		return fmt.Errorf("%s without a connected leader in one piece, as after an expiry", seconds(d.Longest))
+	case d.LongestGap >= leaseDuration-renewDeadline:
+		return fmt.Errorf("a change of leader took %s, as after an expiry", seconds(d.LongestGap))
 	case d.Total > limit:
 		return fmt.Errorf("%s without a connected leader, want at most %s", seconds(d.Total), limit)
 	}

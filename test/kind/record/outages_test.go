@@ -49,7 +49,7 @@ func TestDowntime(t *testing.T) {
 		"the leader outlasts its own outage": {lines: outage(10, 14, "n1"), want: Downtime{Total: 4 * s, Longest: 4 * s}},
 		"the outage lasts to the end":        {lines: outage(95, 200, "n1")[:1], want: Downtime{Total: 5 * s, Longest: 5 * s}},
 		"the leader gives up, and n2 follows": {
-			lines: slices.Concat(outage(10, 40, "n1"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s}, fails: true,
+			lines: slices.Concat(outage(10, 40, "n1"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s, LongestGap: 6 * s}, fails: true,
 		},
 		"three outages of all nodes": {
 			lines: slices.Concat(outage(10, 15, "n1", "n2"), outage(20, 25, "n1", "n2"), outage(30, 35, "n1", "n2")),
@@ -60,10 +60,13 @@ func TestDowntime(t *testing.T) {
 			want:  Downtime{Total: 15 * s, Longest: 5 * s}, fails: true,
 		},
 		"a hand-off in an outage": {
-			lines: slices.Concat(outage(10, 15, "n1", "n2"), change(12, 16)), want: Downtime{Total: 6 * s, Longest: 6 * s},
+			lines: slices.Concat(outage(10, 15, "n1", "n2"), change(12, 16)), want: Downtime{Total: 6 * s, Longest: 6 * s, LongestGap: 4 * s},
+		},
+		"the claim of a leader that yielded is waited out": {
+			lines: change(20, 26), want: Downtime{Total: 6 * s, Longest: 6 * s, LongestGap: 6 * s}, fails: true,
 		},
 		"an expiry in an outage": {
-			lines: slices.Concat(outage(10, 24, "n1", "n2"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s}, fails: true,
+			lines: slices.Concat(outage(10, 24, "n1", "n2"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s, LongestGap: 6 * s}, fails: true,
 		},
 		"slow answers to the leader": {
 			lines: []Line{late(10, 14, "n1"), late(14, 18, "n1"), late(18, 22, "n1"), late(30, 32, "n1")}, want: Downtime{Late: 14 * s},
@@ -71,12 +74,12 @@ func TestDowntime(t *testing.T) {
 		"slow answers to a standby, and before the recording": {lines: []Line{late(10, 14, "n2"), late(-5, -1, "n1")}},
 		"slow answers excuse no late hand-off": {
 			lines: slices.Concat([]Line{late(48, 52, "n1"), late(52, 56, "n1"), late(52, 56, "n2")}, change(50, 57), outage(70, 76, "n2")),
-			want:  Downtime{Total: 13 * s, Longest: 7 * s, Late: 2 * s}, fails: true,
+			want:  Downtime{Total: 13 * s, Longest: 7 * s, LongestGap: 7 * s, Late: 2 * s}, fails: true,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := Of(append(twoNodes(), test.lines...), at(0), at(100)).Downtime(lease)
-			if err := got.Check(12*s, 10*s); got != test.want || (err != nil) != test.fails {
+			if err := got.Check(12*s, 15*s, 10*s); got != test.want || (err != nil) != test.fails {
 				t.Errorf("got %+v, and the error %v; want %+v", got, err, test.want)
 			}
 		})

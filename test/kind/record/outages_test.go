@@ -51,6 +51,9 @@ func TestDowntime(t *testing.T) {
 		"the leader gives up, and n2 follows": {
 			lines: slices.Concat(outage(10, 40, "n1"), change(20, 26)), want: Downtime{Total: 16 * s, Longest: 16 * s, LongestGap: 6 * s}, fails: true,
 		},
+		"one outage as long as the renew deadline": {
+			lines: outage(10, 20, "n1"), want: Downtime{Total: 10 * s, Longest: 10 * s}, fails: true,
+		},
 		"three outages of all nodes": {
 			lines: slices.Concat(outage(10, 15, "n1", "n2"), outage(20, 25, "n1", "n2"), outage(30, 35, "n1", "n2")),
 			want:  Downtime{Total: 15 * s, Longest: 5 * s}, fails: true,
